@@ -47,7 +47,7 @@ internal sealed class LoopbackHosts : IDisposable
         {
             foreach (string key in new[] { "host", "user" })
             {
-                await OpenSsh.RunAsync("ssh-keygen", "", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(hosts._folder, key)).ConfigureAwait(false);
+                await Programs.RunAsync("ssh-keygen", "", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(hosts._folder, key)).ConfigureAwait(false);
             }
 
             string hostKey = await File.ReadAllTextAsync(Path.Combine(hosts._folder, "host.pub")).ConfigureAwait(false);

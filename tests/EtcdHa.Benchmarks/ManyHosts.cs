@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using EtcdHa.Benchmarks.Scenarios;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Ssh.SshNet;
@@ -31,12 +32,12 @@ internal static class ManyHosts
         List<double> ssh = [];
         for (int round = 0; round <= Rounds; round++)
         {
-            ssh.Add(await MeasureAsync("ssh", round, address => OpenSsh.RunAsync("ssh", script, [.. hosts.SshOptions, address, "sh -s"]), hosts.Addresses).ConfigureAwait(false));
+            ssh.Add(await MeasureAsync("ssh", round, address => Programs.RunAsync("ssh", script, [.. hosts.SshOptions, address, "sh -s"]), hosts.Addresses).ConfigureAwait(false));
             module.Add(await MeasureAsync("module", round, address => LookAsync(hosts.Target(address)), hosts.Addresses).ConfigureAwait(false));
         }
 
-        double ratio = Table.Median(module.Skip(1)) / Table.Median(ssh.Skip(1));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"median: module {Table.Median(module.Skip(1)):f2} s, ssh {Table.Median(ssh.Skip(1)):f2} s, ratio {ratio:f2}"));
+        double ratio = Row.Median(module.Skip(1)) / Row.Median(ssh.Skip(1));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"median: module {Row.Median(module.Skip(1)):f2} s, ssh {Row.Median(ssh.Skip(1)):f2} s, ratio {ratio:f2}"));
         await MeasureMemoryAsync(hosts).ConfigureAwait(false);
     }
 

@@ -4,6 +4,7 @@ using BenchmarkDotNet.Jobs;
 using BenchmarkDotNet.Loggers;
 using BenchmarkDotNet.Running;
 using BenchmarkDotNet.Toolchains.InProcess.Emit;
+using EtcdHa.Benchmarks.Scenarios;
 
 namespace EtcdHa.Benchmarks;
 
@@ -13,9 +14,9 @@ internal static class Program
     private const string Help = """
         EtcdHa.Benchmarks                          all benchmarks but the tables below
         EtcdHa.Benchmarks --filter '*Certificate*' those of a name
-        EtcdHa.Benchmarks --placing                files placed and verified on the lab's three hosts, against scp and ssh as the page uses them; inside the lab:
-                                                   tests/Lab/lab exec dotnet run -c Release --project tests/EtcdHa.Benchmarks -- --placing
-        EtcdHa.Benchmarks --snapshot               a snapshot of 2 GiB checked, against sha256sum of the same file, and the memory it takes
+        EtcdHa.Benchmarks --scenarios MODULE FILE [SCENARIO …]
+                                                   a packaged module's EtcdHa.psd1 in real pwsh against its rivals, inside a lab of seven hosts;
+                                                   the rows go to FILE as JSON. build.ps1 -Task Benchmark does it all: see docs/speed.md
         EtcdHa.Benchmarks --many-hosts             48 hosts on loopback, 16 at a time: time, processors and memory, against ssh; needs root and sshd
 
         What follows is BenchmarkDotNet's own.
@@ -26,14 +27,11 @@ internal static class Program
     {
         switch (arguments)
         {
-            case ["--placing"]:
-                await Placing.RunAsync().ConfigureAwait(false);
+            case ["--scenarios", var module, var file, .. var names]:
+                await ScenarioRunner.RunAsync(Path.GetFullPath(module), file, names).ConfigureAwait(false);
                 return 0;
             case ["--many-hosts"]:
                 await ManyHosts.RunAsync().ConfigureAwait(false);
-                return 0;
-            case ["--snapshot"]:
-                SnapshotReading.Run();
                 return 0;
             case ["--help" or "-h" or "-?"]:
                 Console.Write(Help);

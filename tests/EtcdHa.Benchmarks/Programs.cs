@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>OpenSSH's own programs, the measure of ours.</summary>
-internal static class OpenSsh
+/// <summary>Others' programs, the measure of ours.</summary>
+internal static class Programs
 {
     /// <summary>Runs a program to its end.</summary>
     /// <param name="program">Such as <c>ssh</c>.</param>

@@ -1,0 +1,55 @@
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>What all scenarios work with: the module, a session that has used it before, the lab as <c>lab exec</c> describes it, and a
+/// folder that goes in the end.</summary>
+internal sealed class Bench : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-benchmark-");
+    private int _paths;
+
+    private Bench(string module) => Import = $"Import-Module '{module}'";
+
+    public static IReadOnlyList<EtcdMember> Hosts
+        => [.. Lab("HOSTS").Split(' ').Select(host => host.Split('=')).Select(host => new EtcdMember(host[0], host[1]))];
+
+    /// <summary>The kubeadm on the PATH; null: there is none.</summary>
+    public static string? Kubeadm
+        => Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(p => Path.Combine(p, "kubeadm")).FirstOrDefault(File.Exists);
+
+    public string Import { get; }
+    public Prompt Warm { get; private set; } = null!;
+    public string PageTool { get; private set; } = "openssl";
+
+    public static async Task<Bench> OpenAsync(string module)
+    {
+        Bench bench = new(module);
+        bench.Warm = await bench.NewPromptAsync();
+        if (Kubeadm is { } kubeadm)
+        {
+            bench.PageTool = "kubeadm " + (await Programs.RunAsync(kubeadm, "", "version", "-o", "short")).Trim();
+        }
+
+        return bench;
+    }
+
+    public static string Lab(string name) => Environment.GetEnvironmentVariable("ETCDHA_LAB_" + name)
+        ?? throw new InvalidOperationException("This scenario runs inside the lab: build.ps1 -Task Benchmark.");
+
+    public static string Script(string name) => Path.Combine(AppContext.BaseDirectory, "Scenarios", name);
+
+    public string NewPath() => Path.Combine(_folder.FullName, $"{++_paths}");
+
+    /// <summary>A pwsh that has imported the module and done nothing else.</summary>
+    public async Task<Prompt> NewPromptAsync()
+    {
+        Prompt prompt = await Prompt.StartAsync();
+        await prompt.RunAsync(Import);
+        return prompt;
+    }
+
+    public void Dispose()
+    {
+        Warm.Dispose();
+        _folder.Delete(recursive: true);
+    }
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>A cluster on the lab's first hosts: its topology for the module, and the same way to the hosts for ssh.</summary>
+internal sealed class LabCluster : IDisposable
+{
+    private readonly Bench _bench;
+    private readonly EtcdMember[] _members;
+    private readonly DelayingProxy[] _proxies;
+    private readonly string _algorithm;
+
+    /// <summary>With a round trip every SSH connection is so far away.</summary>
+    public LabCluster(Bench bench, int members = 3, string algorithm = "ECDSA-P256", TimeSpan? roundTrip = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(members, Bench.Hosts.Count);
+        (_bench, _algorithm, _members) = (bench, algorithm, [.. Bench.Hosts.Take(members)]);
+        _proxies = roundTrip is { } late ? [.. _members.Select(m => new DelayingProxy(m.Address, late))] : [];
+        Folder = Directory.CreateDirectory(bench.NewPath()).FullName;
+        string[] keys = File.ReadAllLines(Bench.Lab("KNOWN_HOSTS"));
+        File.Copy(Bench.Lab("KEY"), $"{Folder}/key");
+        File.WriteAllLines($"{Folder}/known_hosts", _members.Select((_, i) => $"[{Way(i).Host}]:{Way(i).Port},{keys[i]}"));
+        File.WriteAllLines($"{Folder}/ssh_config",
+        [
+            "User ubuntu", "IdentityFile key", "UserKnownHostsFile known_hosts", "BatchMode yes",
+            .. _members.Select((m, i) => $"Host {m.Name}\nHostName {Way(i).Host}\nPort {Way(i).Port}"),
+        ]);
+    }
+
+    public string Folder { get; }
+    public string Staging => $"{Folder}/etcd-staging";
+
+    /// <summary>The beginning of a pipeline.</summary>
+    public string Topology => $"Import-EtcdTopology {Folder}/etcd.yaml";
+
+    public Task DescribeAsync() => _bench.Warm.RunAsync($$"""
+        $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY;
+        {{string.Join(", ", _members.Select((m, i) => $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {Way(i).Host}:{Way(i).Port})"))}} |
+        New-EtcdTopology -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm {{_algorithm}}
+        -SshUser ubuntu -IdentityFile {{Folder}}/key -KnownHostsFile {{Folder}}/known_hosts -InitialClusterToken benchmark |
+        Export-EtcdTopology {{Folder}}/etcd.yaml -Force
+        """);
+
+    /// <summary>Hosts and workstation as before the procedure.</summary>
+    public async Task ResetAsync()
+    {
+        await RivalAsync("reset");
+        await DescribeAsync();
+    }
+
+    /// <summary>Runs a function of rivals.sh.</summary>
+    /// <returns>The milliseconds that it tells; 0 when it tells none.</returns>
+    public async Task<double> RivalAsync(string function)
+    {
+        string told = await Programs.RunAsync(
+            "env", "", "-C", Folder, $"HOSTS={string.Join(' ', _members.Select(m => $"{m.Name}={m.Address}"))}",
+            $"KUBEADM={Bench.Kubeadm}", $"ALGORITHM={_algorithm}", "timeout", "180", "bash", Bench.Script("rivals.sh"), function);
+        return told.Length == 0 ? 0 : double.Parse(told, CultureInfo.InvariantCulture);
+    }
+
+    public void Dispose() => Array.ForEach(_proxies, proxy => proxy.Dispose());
+
+    private (string Host, int Port) Way(int member)
+        => _proxies.Length == 0 ? (_members[member].Address, 22) : (DelayingProxy.Address, _proxies[member].Port);
+}

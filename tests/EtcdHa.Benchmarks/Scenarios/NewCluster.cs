@@ -1,0 +1,105 @@
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>From hosts that are ready to a healthy cluster. The first election alone takes anything up to a second, so medians need their
+/// rounds.</summary>
+internal static class NewCluster
+{
+    public const string Install = "Install-EtcdCluster -Confirm:$false";
+
+    private const string Stage = "New-EtcdKubeadmConfig | New-EtcdCertificateSet";
+    private const string Prepare = $"Install-EtcdKubeletService | {Stage} | Copy-EtcdMemberFiles";
+    private const string Steps = $"{Prepare} | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait";
+
+    public static async IAsyncEnumerable<Row> OfThreeAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        List<double> memory = [];
+        await BuildAsync(bench.Warm, cluster, Install);
+        List<double>[] took = await Rounds.TakeAsync(
+            7,
+            () => FloorAsync(bench, cluster),
+            () => PageAsync(bench, cluster),
+            () => BuildAsync(bench.Warm, cluster, Install),
+            () => BuildAsync(bench.Warm, cluster, Steps),
+            () => ColdAsync(bench, cluster, memory));
+        yield return new("Install-EtcdCluster, 3 members", took[2], "the floor", took[0]) { Target = 1.3 };
+        yield return new("Install-EtcdCluster, 3 members", took[2], "the page", took[1]) { Target = 0.6 };
+        yield return new("README's pipeline of single steps", took[3], "the floor", took[0]) { Target = 1.5 };
+        yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "the page", took[1]);
+        yield return new("its peak memory beyond an empty pwsh", memory) { Unit = "MB", Target = 60 };
+        await cluster.ResetAsync();
+    }
+
+    public static IAsyncEnumerable<Row> WithRsaAsync(Bench bench) => AgainstPageAsync(bench, "RSA-2048", "RSA-2048", null, 0.6);
+
+    public static IAsyncEnumerable<Row> DistantAsync(Bench bench)
+        => AgainstPageAsync(bench, "round trips of 20 ms", "ECDSA-P256", TimeSpan.FromMilliseconds(20), 0.25);
+
+    public static async IAsyncEnumerable<Row> OfEachSizeAsync(Bench bench)
+    {
+        foreach (int members in (int[])[1, 5, 7])
+        {
+            using LabCluster cluster = new(bench, members);
+            List<double> memory = [];
+            List<double>[] took = await Rounds.TakeAsync(
+                3, () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => ColdAsync(bench, cluster, memory));
+            string what = $"Install-EtcdCluster in a new pwsh, {members} member{(members > 1 ? "s" : "")}";
+            yield return new(what, took[2], "the floor", took[0]);
+            yield return new(what, took[2], "the page", took[1]);
+            yield return new("its peak memory beyond an empty pwsh", memory) { Unit = "MB" };
+            await cluster.ResetAsync();
+        }
+    }
+
+    public static async IAsyncEnumerable<Row> CopyAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        string copy = $"if (-not ({cluster.Topology} | Copy-EtcdMemberFiles | Test-EtcdMemberFiles -Quiet)) {{ throw 'wrong files' }}";
+        List<double>[] took = await Rounds.TakeAsync(
+            5, () => StagedAsync(() => bench.Warm.RunAsync(copy)), () => StagedAsync(() => cluster.RivalAsync("copy")));
+        yield return new("files of 3 members copied and checked", took[0], "scp and ssh in turn", took[1]);
+
+        async Task<double> StagedAsync(Func<Task<double>> work)
+        {
+            await BuildAsync(bench.Warm, cluster, Stage);
+            return await work();
+        }
+    }
+
+    public static async Task<double> BuildAsync(Prompt prompt, LabCluster cluster, string pipeline)
+    {
+        await cluster.ResetAsync();
+        return await prompt.RunAsync($"{cluster.Topology} | {pipeline}");
+    }
+
+    private static async IAsyncEnumerable<Row> AgainstPageAsync(
+        Bench bench, string what, string algorithm, TimeSpan? roundTrip, double target)
+    {
+        using LabCluster cluster = new(bench, 3, algorithm, roundTrip);
+        List<double>[] took = await Rounds.TakeAsync(
+            5, () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
+        yield return new($"Install-EtcdCluster, {what}", took[2], "the floor", took[0]);
+        yield return new($"Install-EtcdCluster, {what}", took[2], "the page", took[1]) { Target = target };
+        await cluster.ResetAsync();
+    }
+
+    private static async Task<double> ColdAsync(Bench bench, LabCluster cluster, List<double> memory)
+    {
+        using Prompt prompt = await bench.NewPromptAsync();
+        double took = await BuildAsync(prompt, cluster, Install);
+        memory.Add(prompt.Memory);
+        return took;
+    }
+
+    private static async Task<double> FloorAsync(Bench bench, LabCluster cluster)
+    {
+        await BuildAsync(bench.Warm, cluster, $"{Prepare} | New-EtcdStaticPodManifest");
+        return await cluster.RivalAsync("floor");
+    }
+
+    private static async Task<double> PageAsync(Bench bench, LabCluster cluster)
+    {
+        await BuildAsync(bench.Warm, cluster, "New-EtcdKubeadmConfig | New-EtcdStaticPodManifest");
+        return await cluster.RivalAsync("page");
+    }
+}

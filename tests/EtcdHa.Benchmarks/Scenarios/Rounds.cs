@@ -1,0 +1,27 @@
+using System.Diagnostics;
+
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>Rivals take turns, so that a machine with other work slows all of them alike.</summary>
+internal static class Rounds
+{
+    /// <returns>Of each rival the value of every round.</returns>
+    public static async Task<List<double>[]> TakeAsync(int rounds, params Func<Task<double>>[] rivals)
+    {
+        List<double>[] values = [.. rivals.Select(_ => new List<double>())];
+        for (int turn = 0; turn < rounds * rivals.Length; turn++)
+        {
+            values[turn % rivals.Length].Add(Math.Round(await rivals[turn % rivals.Length](), 1));
+        }
+
+        return values;
+    }
+
+    /// <returns>Milliseconds.</returns>
+    public static async Task<double> TimeAsync(Func<Task> work)
+    {
+        long start = Stopwatch.GetTimestamp();
+        await work();
+        return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+    }
+}

@@ -1,0 +1,40 @@
+using System.Globalization;
+
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>One measured thing, and what it is held against.</summary>
+/// <param name="What">What the module did.</param>
+/// <param name="Samples">One value a round.</param>
+/// <param name="Rival">Who did the same in the same rounds; null: nobody.</param>
+/// <param name="RivalSamples">Its values.</param>
+internal sealed record Row(string What, IReadOnlyList<double> Samples, string? Rival = null, IReadOnlyList<double>? RivalSamples = null)
+{
+    public const string Heading = "| what | EtcdHa | rival | takes | ratio | target |\n| --- | --: | --- | --: | --: | --- |";
+
+    public string Unit { get; init; } = "ms";
+
+    /// <summary>The most that the ratio should be; without a rival the value.</summary>
+    public double? Target { get; init; }
+
+    public double Value => Median(Samples);
+    public double? RivalValue => RivalSamples is null ? null : Median(RivalSamples);
+    public double? Ratio => Value / RivalValue;
+    public bool? IsMet => Target is null ? null : (Ratio ?? Value) <= Target;
+
+    public static double Median(IEnumerable<double> values)
+    {
+        double[] sorted = [.. values.Order()];
+        return sorted[sorted.Length / 2];
+    }
+
+    public override string ToString()
+    {
+        string? limit = Rival is null ? Amount(Target) : Target?.ToString(CultureInfo.InvariantCulture);
+        string target = IsMet is { } isMet ? $"≤ {limit}: {(isMet ? "met" : "**missed**")}" : "";
+        return FormattableString.Invariant($"| {What} | {Amount(Value)} | {Rival} | {Amount(RivalValue)} | {Ratio:0.00} | {target} |");
+    }
+
+    private string Amount(double? value) => value is null ? ""
+        : Unit == "ms" && value >= 1000 ? FormattableString.Invariant($"{value / 1000:0.0#} s")
+        : FormattableString.Invariant($"{value:0} {Unit}");
+}

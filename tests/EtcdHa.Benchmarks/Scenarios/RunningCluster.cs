@@ -1,0 +1,68 @@
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>What is done with a cluster that runs.</summary>
+internal static class RunningCluster
+{
+    public static async IAsyncEnumerable<Row> LooksAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
+        await bench.Warm.RunAsync($"$topology = {cluster.Topology}");
+        List<double>[] took = await Rounds.TakeAsync(
+            11,
+            () => bench.Warm.RunAsync($"if (($topology | {NewCluster.Install}).Outcome -ne 'Unchanged') {{ throw 'changed' }}"),
+            () => bench.Warm.RunAsync("$topology | Get-EtcdPlan"));
+        yield return new("second run, 0 changes", took[0]) { Target = 1000 };
+        yield return new("plan", took[1]) { Target = 500 };
+        took = await Rounds.TakeAsync(
+            51,
+            () => bench.Warm.RunAsync("if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { throw 'not healthy' }"),
+            () => cluster.RivalAsync("health"));
+        yield return new("health of 3 members", took[0], "etcdctl endpoint health --cluster", took[1]) { Target = 1 };
+        await cluster.ResetAsync();
+    }
+
+    public static async IAsyncEnumerable<Row> RollAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
+
+        // The rival changes an argument, and the module changes it back.
+        List<double>[] took = await Rounds.TakeAsync(
+            3, () => cluster.RivalAsync("roll"), () => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}"));
+        yield return new("rolling change of one argument", took[1], "3 restarts, 5 s between", took[0]) { Target = 1.3 };
+        await cluster.ResetAsync();
+    }
+
+    /// <summary>Each cluster has its own folder and its own connections, 20 ms away; behind all are the same three hosts.</summary>
+    public static async IAsyncEnumerable<Row> ManyAsync(Bench bench)
+    {
+        LabCluster[] clusters = [.. Enumerable.Range(0, 100).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(20)))];
+        try
+        {
+            await NewCluster.BuildAsync(bench.Warm, clusters[0], NewCluster.Install);
+            foreach (LabCluster cluster in clusters[1..])
+            {
+                await cluster.DescribeAsync();
+                await Programs.RunAsync("cp", "", "-a", clusters[0].Staging, cluster.Staging);
+            }
+
+            foreach (string cmdlet in (string[])["Get-EtcdPlan", "Get-EtcdClusterStatus"])
+            {
+                foreach (int count in (int[])[1, 10, 100])
+                {
+                    using Prompt prompt = await bench.NewPromptAsync();
+                    double took = await prompt.RunAsync($"& {{ {string.Join("; ", clusters[..count].Select(c => c.Topology))} }} | {cmdlet}");
+                    yield return new($"{cmdlet} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}", [took]);
+                    yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
+                }
+            }
+
+            await clusters[0].ResetAsync();
+        }
+        finally
+        {
+            Array.ForEach(clusters, cluster => cluster.Dispose());
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>What an operator waits for, each beside its rival in the same run: a table in Markdown, and the same as JSON.</summary>
+internal static class ScenarioRunner
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    private static readonly (string Name, Func<Bench, IAsyncEnumerable<Row>> Measure)[] All =
+    [
+        ("Build", NewCluster.OfThreeAsync),
+        ("Rsa", NewCluster.WithRsaAsync),
+        ("Distant", NewCluster.DistantAsync),
+        ("Members", NewCluster.OfEachSizeAsync),
+        ("Copy", NewCluster.CopyAsync),
+        ("Running", RunningCluster.LooksAsync),
+        ("Roll", RunningCluster.RollAsync),
+        ("Clusters", RunningCluster.ManyAsync),
+        ("Start", Workstation.StartAsync),
+        ("Artefacts", Workstation.ArtefactsAsync),
+        ("KnownHosts", Workstation.KnownHostsAsync),
+        ("Snapshot", Workstation.SnapshotAsync),
+    ];
+
+    /// <param name="module">A module's manifest.</param>
+    /// <param name="file">Gets the JSON.</param>
+    /// <param name="names">The scenarios; none: all.</param>
+    public static async Task RunAsync(string module, string file, string[] names)
+    {
+        if (names.Except(All.Select(s => s.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+        {
+            throw new ArgumentException($"There is no scenario {unknown}; there are {string.Join(", ", All.Select(s => s.Name))}.");
+        }
+
+        using Bench bench = await Bench.OpenAsync(module);
+        string? processor = File.ReadLines("/proc/cpuinfo").FirstOrDefault(l => l.StartsWith("model name", StringComparison.Ordinal));
+        string machine = $"{Environment.ProcessorCount} cores ({processor?.Split(": ")[1]}), {RuntimeInformation.OSDescription}, "
+            + $"{RuntimeInformation.FrameworkDescription}; the page with {bench.PageTool}";
+        Console.WriteLine($"{machine}\n\n{Row.Heading}");
+        List<Row> rows = [];
+        foreach (var scenario in All.Where(s => names.Length == 0 || names.Contains(s.Name, StringComparer.OrdinalIgnoreCase)))
+        {
+            await foreach (Row row in scenario.Measure(bench))
+            {
+                Console.WriteLine(row);
+                rows.Add(row);
+                await File.WriteAllTextAsync(file, JsonSerializer.Serialize(new { machine, rows }, Json) + "\n");
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+#!/bin/bash
+# What the module is measured against: rivals.sh FUNCTION, in a LabCluster's folder. What is timed prints its milliseconds.
+# HOSTS: NAME=ADDRESS …; KUBEADM: the program, or empty; ALGORITHM: of the keys, in kubeadm's words.
+# shellcheck disable=SC2029,SC2153  # commands are put together here; HOSTS is given
+set -eu
+read -ra hosts <<<"$HOSTS"
+names=("${hosts[@]%=*}") addresses=("${hosts[@]#*=}")
+first=${names[0]}
+pki=etcd-staging/$first/pki
+root=$(cat "${ETCDHA_LAB_STATE-}/rootfs" 2>/dev/null || true)
+manifest=/etc/kubernetes/manifests/etcd.yaml
+
+ssh() { command ssh -F ssh_config "$@"; }
+scp() { command scp -F ssh_config -qr "$@"; }
+
+timed() {
+    local start=${EPOCHREALTIME/[.,]/}
+    "$@" >&2
+    echo $(((${EPOCHREALTIME/[.,]/} - start) / 1000))
+}
+
+on_all() { # COMMAND
+    local name job jobs=()
+    for name in "${names[@]}"; do
+        ssh "$name" "sudo sh -ec '$1'" &
+        jobs+=($!)
+    done
+    for job in "${jobs[@]}"; do wait "$job"; done
+}
+
+etcdctl() {
+    "$root/usr/lib/etcdha-lab/etcdctl" --cacert "$pki/etcd/ca.crt" --cert "$pki/etcd/peer.crt" --key "$pki/etcd/peer.key" "$@"
+}
+
+listens() { (: <>"/dev/tcp/$1/2379") 2>/dev/null; }
+
+# etcdctl itself would wait a whole second after a refused connection.
+healthy() {
+    local address endpoints=''
+    for address in "${addresses[@]}"; do
+        until listens "$address"; do sleep 0.02; done
+        endpoints+=,https://$address:2379
+    done
+    until etcdctl --endpoints "${endpoints#,}" endpoint health; do :; done
+}
+
+reset() {
+    on_all /usr/lib/etcdha-lab/reset >&2
+    rm -rf etcd-staging
+}
+
+health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint health --cluster; }
+
+# What the hosts take themselves: all files are there, and the manifest waits beside its folder.
+floor() {
+    for name in "${names[@]}"; do
+        ssh "$name" 'sudo systemctl stop kubelet; sudo tee /etc/kubernetes/etcd.yaml >/dev/null' <"etcd-staging/$name/etcd.yaml"
+    done
+    timed start_all
+}
+
+start_all() {
+    on_all "systemctl restart kubelet; mv /etc/kubernetes/etcd.yaml $manifest"
+    healthy
+}
+
+# One argument changed on member after member, with the governor's 5 s between them.
+roll() { timed restart_each; }
+
+restart_each() {
+    local host
+    for host in "${hosts[@]}"; do
+        [ "$host" = "${hosts[0]}" ] || sleep 5
+        ssh "${host%=*}" "sudo sh -ec 'sed s/snapshot-count=/\&1/ $manifest >/etc/kubernetes/new; mv /etc/kubernetes/new $manifest'"
+        while listens "${host#*=}"; do sleep 0.02; done
+        healthy
+    done
+}
+
+# The page's way of a member's files, and a look at their checksums.
+copy() { timed copy_each; }
+
+copy_each() {
+    for name in "${names[@]}"; do
+        scp "etcd-staging/$name"/* "$name:"
+        ssh "$name" 'sudo chown -R root:root pki; sudo mkdir -p /etc/kubernetes; sudo mv pki /etc/kubernetes/'
+        ssh "$name" 'sha256sum kubeadmcfg.yaml; sudo find /etc/kubernetes/pki -type f -exec sha256sum {} +'
+    done
+}
+
+# The page is followed as root on its first host. The configurations are given to it, and without kubeadm the manifests, too.
+page() {
+    for name in "${names[@]}"; do
+        [ -z "$KUBEADM" ] || ssh "$name" 'test -e /opt/kubeadm || sudo install /dev/stdin /opt/kubeadm' <"$KUBEADM"
+    done
+    cp "$0" .
+    tar c . | ssh "$first" 'sudo tar x -C /srv'
+    ssh "$first" "sudo env -C /srv HOSTS='$HOSTS' KUBEADM=${KUBEADM:+/opt/kubeadm} ALGORITHM=$ALGORITHM bash rivals.sh timed follow_page"
+}
+
+follow_page() {
+    local host name
+    pki=/etc/kubernetes/pki
+    for name in "${names[@]}"; do configure_kubelet "$name"; done
+    certificate etcd-ca "${hosts[0]}"
+    for host in "${hosts[@]:1}" "${hosts[0]}"; do
+        find $pki -not -name ca.crt -not -name ca.key -type f -delete
+        for name in etcd-server etcd-peer etcd-healthcheck-client apiserver-etcd-client; do certificate $name "$host"; done
+        cp -R $pki "etcd-staging/${host%=*}/"
+        rm "etcd-staging/${host%=*}/pki/etcd/ca.key"
+    done
+    for name in "${names[@]:1}"; do
+        scp "etcd-staging/$name"/* "$name:"
+        as_root "$name" <<<'chown -R root:root pki; mv pki /etc/kubernetes/'
+    done
+    for name in "${names[@]}"; do
+        if [ -n "$KUBEADM" ]; then as_root "$name" <<<"$KUBEADM init phase etcd local --config=kubeadmcfg.yaml"
+        else as_root "$name" <<<"mv etcd.yaml $manifest"; fi
+    done
+    healthy
+}
+
+as_root() { if [ "$1" = "$first" ]; then env -C "etcd-staging/$1" sh -e; else ssh "$1" sudo sh -e; fi; }
+
+configure_kubelet() { # NAME
+    as_root "$1" <<'SCRIPT'
+mkdir -p /etc/kubernetes/manifests /etc/systemd/system/kubelet.service.d
+cd /etc/systemd/system/kubelet.service.d
+cat >kubelet.conf <<END
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+authentication:
+  webhook:
+    enabled: false
+authorization:
+  mode: AlwaysAllow
+cgroupDriver: systemd
+staticPodPath: /etc/kubernetes/manifests
+END
+printf '[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=%s\n' "$PWD/kubelet.conf" >20-etcd-service-manager.conf
+systemctl daemon-reload
+systemctl restart kubelet
+SCRIPT
+}
+
+certificate() { # KUBEADM'S-NAME NAME=ADDRESS
+    [ -z "$KUBEADM" ] || { "$KUBEADM" init phase certs "$1" --config="etcd-staging/${2%=*}/kubeadmcfg.yaml"; return; }
+    local file=$pki/${1/#etcd-/etcd/} options=(-newkey rsa:2048)
+    [ "$ALGORITHM" = RSA-2048 ] || options=(-newkey ec -pkeyopt ec_paramgen_curve:P-256)
+    [ "$1" = etcd-ca ] || options+=(-CA "$pki/etcd/ca.crt" -CAkey "$pki/etcd/ca.key" -addext "subjectAltName=IP:${2#*=},IP:127.0.0.1")
+    mkdir -p "$pki/etcd"
+    openssl req -x509 -nodes -subj "/CN=$1" -keyout "$file.key" -out "$file.crt" "${options[@]}"
+}
+
+"$@"
