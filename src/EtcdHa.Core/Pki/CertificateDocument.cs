@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -7,6 +8,11 @@ namespace EtcdHa.Core.Pki;
 /// <summary>What a certificate says, read once; holds no native handle.</summary>
 internal sealed class CertificateDocument
 {
+    private const int MostRemembered = 64;
+
+    // By their SHA-256: OpenSSL 3 takes a millisecond for each, and the CA's is read for every leaf that is made or checked.
+    private static readonly ConcurrentDictionary<string, CertificateDocument?> Remembered = new(StringComparer.Ordinal);
+
     private readonly byte[] _signedPart;
     private readonly string _signatureAlgorithm;
     private readonly byte[] _signature;
@@ -85,7 +91,17 @@ internal sealed class CertificateDocument
         => PemEncoding.TryFind(pem, out PemFields block) ? $", but {pem[block.Label]}" : "";
 
     /// <summary>Reads every certificate of a PEM text; null stands for one that is damaged.</summary>
-    public static IReadOnlyList<CertificateDocument?> ReadAll(string pem) => [.. Pem.Certificates(pem).Select(TryDecode)];
+    public static IReadOnlyList<CertificateDocument?> ReadAll(string pem) => [.. Pem.Certificates(pem).Select(Read)];
+
+    private static CertificateDocument? Read(byte[] der)
+    {
+        if (Remembered.Count > MostRemembered)
+        {
+            Remembered.Clear();
+        }
+
+        return Remembered.GetOrAdd(Sha256Sum.Of(der), _ => TryDecode(der));
+    }
 
     private static CertificateDocument? TryDecode(byte[] der)
     {

@@ -11,8 +11,7 @@ internal static class StagedTopology
     /// <c>StagingFolderForeign</c>: it belongs to a cluster with no address in common, whose token and CA must not be taken.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
     {
-        RefuseForeign(topology, stagingPath);
-        if (Find(stagingPath) is not { } staged)
+        if (FindOwn(topology, stagingPath) is not { } staged)
         {
             return topology;
         }
@@ -29,13 +28,14 @@ internal static class StagedTopology
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: as with <see cref="Resolve"/>.</exception>
-    public static void RefuseForeign(EtcdTopology topology, string stagingPath)
+    public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);
+
+    private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
     {
-        if (Find(stagingPath) is { } staged
-            && !staged.Members.Select(m => m.Address).Intersect(topology.Members.Select(m => m.Address), StringComparer.Ordinal).Any())
-        {
-            throw new EtcdStagingException("StagingFolderForeign", stagingPath, staged, topology);
-        }
+        EtcdTopology? staged = Find(stagingPath);
+        return staged is null || staged.Members.Any(m => topology.Members.Any(own => own.Address == m.Address))
+            ? staged
+            : throw new EtcdStagingException("StagingFolderForeign", stagingPath, staged, topology);
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: there is none.</exception>

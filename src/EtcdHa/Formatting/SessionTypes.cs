@@ -34,6 +34,13 @@ internal static class SessionTypes
     /// folder.</summary>
     public static void Add()
     {
+        // By its public type: to find it by name PowerShell would import its module first, which takes as long as all of ours.
+        if (Type.GetType("Microsoft.PowerShell.Commands.UpdateTypeDataCommand, Microsoft.PowerShell.Commands.Utility") is not { } cmdlet)
+        {
+            // A host of its own, without PowerShell's utilities.
+            return;
+        }
+
         Dictionary<string, TypeData> types = ListedProperties();
         foreach ((Type type, string former, string name) in FormerNames)
         {
@@ -42,14 +49,8 @@ internal static class SessionTypes
         }
 
         using PowerShell shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
-        try
-        {
-            shell.AddCommand("Update-TypeData").AddParameter("TypeData", types.Values.ToArray()).AddParameter("Force").Invoke();
-        }
-        catch (CommandNotFoundException)
-        {
-            // A host of its own, without PowerShell's utilities.
-        }
+        shell.AddCommand(new CmdletInfo("Update-TypeData", cmdlet))
+            .AddParameter("TypeData", types.Values.ToArray()).AddParameter("Force").Invoke();
     }
 
     // Where a line gives several types, PowerShell shows all but the first as lists: of what their own views show.

@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -20,10 +21,8 @@ internal sealed class SshConfigFiles : ISshConfigFiles
             }
 
             using StreamReader reader = new(stream, Encoding.UTF8);
-            char[] buffer = new char[MaximumLength];
-            int length = reader.ReadBlock(buffer, 0, MaximumLength);
-            return length < MaximumLength ? new string(buffer, 0, length)
-                : throw new EtcdSshConfigException("SshConfigUnreadable", path, "it is larger than 1 MiB") { Subject = path };
+            return BoundedText.Read(reader, MaximumLength - 1)
+                ?? throw new EtcdSshConfigException("SshConfigUnreadable", path, "it is larger than 1 MiB") { Subject = path };
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -44,24 +43,29 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         {
             found = part.IndexOfAny(['*', '?', '[']) < 0
                 ? found.Select(folder => Path.Combine(folder, part))
-                : found.SelectMany(folder => Matching(folder, Expression(part), part.StartsWith('.')));
+                : found.SelectMany(folder => Matching(folder, Matcher(part), part.StartsWith('.')));
         }
 
         return [.. found.Where(File.Exists).Order(StringComparer.Ordinal)];
     }
 
-    private static string[] Matching(string folder, Regex expression, bool hidden)
+    private static string[] Matching(string folder, Func<string, bool> matches, bool hidden)
     {
         try
         {
             return [.. Directory.EnumerateFileSystemEntries(folder).Where(path => Path.GetFileName(path) is var name
-                && (hidden || !name.StartsWith('.')) && expression.IsMatch(name))];
+                && (hidden || !name.StartsWith('.')) && matches(name))];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return [];
         }
     }
+
+    // Making an expression takes longer than connecting does, and nearly every workstation includes *.conf.
+    private static Func<string, bool> Matcher(string part) => part.IndexOfAny(['[', '\\']) < 0
+        ? name => FileSystemName.MatchesSimpleExpression(part, name, ignoreCase: false)
+        : Expression(part).IsMatch;
 
     // glob(7): a ! negates a bracket; one that does not close stands for itself. No backtracking, so that no pattern takes long.
     private static Regex Expression(string part)

@@ -121,18 +121,8 @@ internal static class KnownHostsStore
     private static string ReadText(FileStream stream, string path)
     {
         using StreamReader reader = new(stream, Encoding.Latin1, false, -1, leaveOpen: true);
-        StringBuilder text = new();
-        char[] buffer = new char[1 << 16];
-        for (int length; (length = reader.Read(buffer)) > 0;)
-        {
-            text.Append(buffer, 0, length);
-            if (text.Length > MaximumLength)
-            {
-                throw new IOException(FormattableString.Invariant($"'{path}' is longer than {MaximumLength >> 20} MiB."));
-            }
-        }
-
-        return text.ToString();
+        return BoundedText.Read(reader, MaximumLength)
+            ?? throw new IOException(FormattableString.Invariant($"'{path}' is longer than {MaximumLength >> 20} MiB."));
     }
 
     private static void CreateFolder(string? folder)
