@@ -32,14 +32,18 @@ internal sealed record EtcdProcess(
             case $file in '') return 0 ;; /*) file=$process/root$file ;; *) file=$process/cwd/$file ;; esac
             config=$(grep -E "^[\"' ]*($settings)[\"']* *:" "$file" 2>/dev/null | tr '\n' '\037') || config=
         }
-        etcds() {
+        surroundings() {
             wanted=$(stat -L -c %i:%d -- "$1/member/snap/db" 2>/dev/null) || wanted=none
             owner=$(stat -L -c %u -- "$1" 2>/dev/null) || owner=0
             sockets=$(sed -n 's/^ *[^ ]* [^ ]*:\([0-9A-F]*\) [^ ]* 0A [^ ]* [^ ]* [^ ]* *[0-9]* *[0-9]* \([0-9]*\) .*/\1:\2/p' \
                 /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
+        }
+        etcds() {
+            data=$1 wanted=
             for process in /proc/[0-9]*; do
                 { read -r comm < "$process/comm"; } 2>/dev/null || continue
                 [ "$comm" = etcd ] || continue
+                [ -n "$wanted" ] || surroundings "$data"
                 case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
                 { read -r stat < "$process/stat"; } 2>/dev/null || continue
                 set -- ${stat##*) }

@@ -16,12 +16,14 @@ internal static class HostLook
         user=${SUDO_USER:-$(id -un)}
         group=$(id -gn "$user")
         passwd_line() { if command -v getent >/dev/null; then getent passwd "$1"; else grep "^$1:" /etc/passwd; fi; }
-        home=$(passwd_line "$user" | cut -d: -f6)
+        account=$(passwd_line "$user") || account=
+        home=${account#*:*:*:*:*:}; home=${home%%:*}
         case $home in /*) ;; *) echo "the user $user has no home directory" >&2; exit 73 ;; esac
         as_user() {
-            if [ "$(id -u "$user")" = 0 ]; then "$@"
+            user_id=$(id -u "$user")
+            if [ "$user_id" = 0 ]; then "$@"
             elif command -v setpriv >/dev/null; then
-                setpriv --reuid "$(id -u "$user")" --regid "$(id -g "$user")" --groups "$(id -G "$user" | tr ' ' ,)" "$@"
+                setpriv --reuid "$user_id" --regid "$(id -g "$user")" --groups "$(id -G "$user" | tr ' ' ,)" "$@"
             else runuser -u "$user" -- "$@"; fi
         } 3<&-
 

@@ -25,7 +25,7 @@ internal static class HostPlacement
         }
         make_stage() {
             find "${1%/*}/" -maxdepth 1 -type d -name '.etcdha.*' -mmin +60 -exec rm -rf -- {} + || :
-            rm -rf -- "${1%.*}".[0-9]
+            [ "${1##*.}" = 1 ] || rm -rf -- "${1%.*}".[0-9]
             mkdir -- "$1"
         }
         stage() {
@@ -37,12 +37,14 @@ internal static class HostPlacement
         }
         mount_of() {
             here=$(cd -- "$1" && pwd -P)/ found=/
-            while read -r id parent device root point rest; do
+            set -f
+            for point in $mounts; do
                 case $here in "${point%/}"/*) [ "${#point}" -lt "${#found}" ] || found=$point ;; esac
-            done < /proc/self/mountinfo
+            done
             printf '%s\n' "$found"
         }
         same_file_system() {
+            mounts=$(cut -d' ' -f5 /proc/self/mountinfo)
             set -- "$1" "$2" $(stat -c %d -- "$1" "$2")
             [ "$3 $(mount_of "$1")" = "$4 $(mount_of "$2")" ] || { echo "$2" >&2; exit 75; }
         }
@@ -109,7 +111,8 @@ internal static class HostPlacement
             string.Join(' ', stages.Select(s => $"{s.Variable}={PosixShell.Quote(s.StageIn)}/.etcdha.{id}")),
             PosixShell.AtExit("cleanup " + string.Join(' ', stages.Select(s => $"\"${s.Variable}\""))),
             .. stages.Select(s => $"make_stage \"${s.Variable}\""),
-            .. files.DistinctBy(f => (f.Stage, f.Parent)).Select(f => Line($"same_file_system \"${f.Variable}\"", f.Parent)),
+            .. files.Where(f => f.Parent != f.StageIn).DistinctBy(f => (f.Stage, f.Parent))
+                .Select(f => Line($"same_file_system \"${f.Variable}\"", f.Parent)),
         ];
     }
 

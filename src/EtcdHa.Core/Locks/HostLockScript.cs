@@ -29,8 +29,8 @@ internal static class HostLockScript
     public const string Begun = "begun|";
 
     /// <summary>Goes into every look: how often the host was changed, and a run in the journal that has not come to its end.</summary>
-    public const string Look = """
-        printf 'changes|%s\n' "$(cat /run/etcdha/changes 2>/dev/null)"
+    public const string Look = Changes + """
+        changes; printf 'changes|%s\n' "$changes"
         ! [ -f /var/lib/etcdha/run ] || printf 'open|%s\n' "$(sed -n 's/^run|//p' /var/lib/etcdha/run)"
 
         """;
@@ -44,8 +44,10 @@ internal static class HostLockScript
 
         """;
 
+    private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
+
     // dash, bash and busybox alike; busybox's flock has no -w.
-    private const string Functions = """
+    private const string Functions = Changes + """
         lock=/run/etcdha/lock journal=/var/lib/etcdha/run
         take() { tries=${2:-40}; until flock -n "$1"; do tries=$((tries - 1)); [ "$tries" -gt 0 ] || return 1; sleep 0.25; done; }
         now() { read -r up rest < /proc/uptime; up=${up%%.*}; clock=$(date +%s); }
@@ -53,8 +55,7 @@ internal static class HostLockScript
             [ ! -f "$1" ] || while IFS='|' read -r name value; do [ "$name" != "$2" ] || { printf '%s\n' "$value"; break; }; done < "$1"
         }
         tell() { [ ! -f "$2" ] || { cat -- "$2"; echo; } | sed "s/^/$1|/"; }
-        changes() { cat /run/etcdha/changes 2>/dev/null || :; }
-        count() { n=$(changes); echo "$((${n:-0} + 1))" > /run/etcdha/changes; }
+        count() { changes; echo "$((${changes:-0} + 1))" > /run/etcdha/changes; }
         who() {
             printf 'run|%s\nowner|%s\npid|%s\ncommand|%s\n' "$run" "$owner" "$pid" "$command"
             printf 'cluster|%s\nplan|%s\nsince|%s\n' "$cluster" "$plan" "$since"
@@ -62,7 +63,7 @@ internal static class HostLockScript
         write_lock() { { who; printf 'beat|%s\nexpiry|%s\n' "$up" "$expiry"; } > "$lock.new"; mv -f -- "$lock.new" "$lock"; }
         is_alive() { beat=$(field "$lock" beat) life=$(field "$lock" expiry); [ "$((up - ${beat:-0}))" -lt "${life:-0}" ]; }
         write_journal() {
-            { [ ! -f "$journal" ] || cat "$journal"; cat; } > "$journal.new"
+            if [ -f "$journal" ]; then cat "$journal" -; else cat; fi > "$journal.new"
             sync -- "$journal.new"; mv -f -- "$journal.new" "$journal"; sync -- /var/lib/etcdha
         }
         keep_journal() {
@@ -87,7 +88,7 @@ internal static class HostLockScript
         }
         begin() {
             command -v flock >/dev/null || exit 94
-            mkdir -p /run/etcdha /var/lib/etcdha/runs
+            [ -d /run/etcdha ] && [ -d /var/lib/etcdha/runs ] || mkdir -p /run/etcdha /var/lib/etcdha/runs
             busy=
             exec 8>>/run/etcdha/step
             if [ "$held" = 1 ]; then take 8 || exit 93; else take 8 4 || busy=1; fi
@@ -100,7 +101,7 @@ internal static class HostLockScript
                 if [ "$held" = 1 ]; then tell_holder; exit 91; fi
                 if [ -n "$holder" ] && { [ -n "$busy" ] || is_alive; }; then tell_holder; exit 90; fi
                 [ -z "$busy" ] || exit 93
-                if [ "$seen" != any ] && [ "$seen" != "$(changes)" ]; then exit 92; fi
+                if [ "$seen" != any ] && changes && [ "$seen" != "$changes" ]; then exit 92; fi
                 since=$clock
                 earlier
                 [ ! -f "/var/lib/etcdha/runs/$run" ] || mv -f -- "/var/lib/etcdha/runs/$run" "$journal"

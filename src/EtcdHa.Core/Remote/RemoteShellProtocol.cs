@@ -83,12 +83,14 @@ internal static class RemoteShellProtocol
     /// <returns>Frame, script and inputs, a line each; with a password <see cref="SudoFrame"/> and the password before them.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
     {
+        byte[] text = Encoding.UTF8.GetBytes(script.Text);
+
         // Inputs may be private keys: encoded straight into the one buffer, which the caller clears.
         ReadOnlyMemory<byte>[] parts =
         [
             .. passwordLine is null ? Array.Empty<ReadOnlyMemory<byte>>() : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine],
-            Encoding.UTF8.GetBytes(Frame(marker)),
-            Encoding.UTF8.GetBytes(script.Text),
+            Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)),
+            text,
             .. script.Inputs,
         ];
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
@@ -134,7 +136,8 @@ internal static class RemoteShellProtocol
 
     // Standard input moves to descriptor 3, so that no program in the script swallows the lines that follow.
     // The script is evaluated in a subshell: `exit`, a syntax error and `set -e` end it, not the frame.
-    private static string Frame(string marker) => $$"""
+    // `read` would take longer for a script than running it does: dd takes what has come of its line, in one read, and `read` the rest.
+    private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH
@@ -145,7 +148,8 @@ internal static class RemoteShellProtocol
             IFS= read -r input_line <&3 || { echo 'the connection broke before all input came' >&2; return 74; }
             printf %s "$input_line" | base64 -d
         }
-        read -r script <&3 || exit 74
+        script=$(dd bs={{length}} count=1 <&3 2>/dev/null)
+        read -r rest <&3 && script=$script$rest && [ "${#script}" = {{length}} ] || exit 74
         printf '%s begin\n' {{marker}}
         printf '%s begin\n' {{marker}} >&2
         set +e

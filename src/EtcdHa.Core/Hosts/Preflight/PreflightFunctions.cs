@@ -31,7 +31,7 @@ internal static class PreflightFunctions
             elif command -v nc >/dev/null; then set -- nc -z "$1" "$2"
             else printf 'no-tool|'; return 0; fi
             said=$(timeout {{ConnectSeconds}} "$@" 2>&1) && code=0 || code=$?
-            printf '%s|%s' "$code" "$(printf '%s\n' "$said" | sed '/Invalid argument$/d' | last_line)"
+            printf '%s|%s' "$code" "${said:+$(printf '%s\n' "$said" | sed '/Invalid argument$/d' | last_line)}"
         }
 
         """;

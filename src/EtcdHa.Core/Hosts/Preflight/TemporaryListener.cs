@@ -23,10 +23,12 @@ internal static class TemporaryListener
             if command -v "$program" >/dev/null; then break; else program=; fi
         done
         if [ -z "$program" ]; then echo 'listener-missing|'; exit 0; fi
-        is_taken() {
-            cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
-                grep -qE ": ({{Address(subject.Member)}}|0{8}|0{32}):$(printf %04X "$1") [0-9A-F]*:0000 0A "
+        look() {
+            taken=$(sed -En 's/.*: ({{Address(subject.Member)}}|0{8}|0{32})(:.{4}) [0-9A-F]*:0000 0A .*/\2/p' \
+                /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
         }
+        is_taken() { case $taken in *":$(printf %04X "$1")"*) ;; *) return 1 ;; esac; }
+        look
         set -f
         options= ports=
         for port in {{PosixShell.Join(Ports(subject).Select(p => p.ToString(CultureInfo.InvariantCulture)))}}; do
@@ -36,7 +38,7 @@ internal static class TemporaryListener
         echo 'listener-started|'
         setsid timeout {{(int)LongestLife.TotalSeconds}} "$program" --accept $options /bin/true {{marker}} </dev/null >/dev/null 2>&1 3<&- &
         tries=0
-        while [ "$tries" -lt 40 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.05; done
+        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.02; look; done
         for port in $ports; do if is_taken "$port"; then printf 'listener|%s\n' "$port"; fi; done
 
         """;
@@ -44,14 +46,16 @@ internal static class TemporaryListener
     /// <summary>Ends it, waits until it is gone, and prints whether it was still there.</summary>
     public static string StopScript(string marker) => HostProcesses.MarkedFunction([marker]) + """
         was=ended signal=TERM tries=0
-        for pid in $(marked); do
+        ids=$(marked)
+        for pid in $ids; do
             case $(cat "/proc/$pid/comm" 2>/dev/null) in systemd-*) was=listening ;; esac
         done
-        while [ "$tries" -lt 40 ] && ids=$(marked) && [ -n "$ids" ]; do
-            [ "$tries" -lt 20 ] || signal=KILL
+        while [ "$tries" -lt 200 ] && [ -n "$ids" ]; do
+            [ "$tries" -lt 100 ] || signal=KILL
             kill -"$signal" $ids 2>/dev/null || :
             tries=$((tries + 1))
-            sleep 0.05
+            sleep 0.01
+            ids=$(marked)
         done
         printf 'listener-was|%s\n' "$was"
 

@@ -20,10 +20,14 @@ internal sealed class WritablePathCheck : IHostCheck
         probe= as=
         {{PosixShell.AtExit("[ -z \"$probe\" ] || $as rm -rf -- \"$probe\"")}}
         writable() {
-            probe=$(nearest "$1")/.etcdha.$id
-            if said=$($as sh -c 'mkdir -- "$1" && printf x > "$1/probe"' sh "$probe" 2>&1); then said=; else said=${said:-failed}; fi
-            $as rm -rf -- "$probe"
-            printf 'writable|%s|%s\n' "$(printf '%s\n' "$said" | last_line)" "$2"
+            place=$(nearest "$1")
+            if [ "$as $place" != "${tried-}" ]; then
+                probe=$place/.etcdha.$id tried="$as $place"
+                try='mkdir -- "$1" || exit; printf x > "$1/probe"; code=$?; rm -rf -- "$1"; exit "$code"'
+                if said=$($as sh -c "$try" sh "$probe" 2>&1); then said=; else said=$(printf '%s\n' "${said:-failed}" | last_line); fi
+                probe=
+            fi
+            printf 'writable|%s|%s\n' "$said" "$2"
         }
         for path in {{PosixShell.Join(Paths(subject))}}; do
             case $path in '~') as=as_user; writable "$home" "$path"; as= ;; *) writable "$path" "$path" ;; esac
