@@ -66,21 +66,28 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
 
     /// <summary>Asks everything in one round trip.</summary>
     /// <param name="mayFail">As <see cref="HostQuery.Join"/> has it.</param>
+    /// <param name="known">An answer that still holds: what it tells is not asked again, and where that is all, nothing is.</param>
     /// <exception cref="EtcdSudoException">The look needs root and sudo did not give it.</exception>
     /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
-    public async Task<HostAnswer> AskAsync(IEnumerable<HostQuery> queries, CancellationToken cancellationToken, bool mayFail = false)
+    public async Task<HostAnswer> AskAsync(
+        IEnumerable<HostQuery> queries, CancellationToken cancellationToken, bool mayFail = false, HostAnswer? known = null)
     {
         HostQuery[] all = [.. queries.SelectMany(q => q.WithNeeds)];
         UnitStep[] unitSteps = [.. all.SelectMany(q => q.Steps).OfType<UnitStep>()];
         IEnumerable<string> targets = all.SelectMany(q => q.Steps).Where(s => s is not UnitStep).Select(s => s.Target);
         string[] paths = [.. targets.Concat(unitSteps.SelectMany(u => u.ConfiguredBy)).Distinct()];
         string[] units = [.. unitSteps.Select(u => u.Unit).Distinct()];
-        string script = HostLook.Script(paths, units) + HostLockScript.Look + HostQuery.Join(all.Select(q => q.Script), mayFail);
-        RemoteOutput output = await RunAsync("look at the host", script, LookTimeout, cancellationToken, repeatable: true);
-        RemoteAnswer answer = output.ThrowIfFailed().Answer;
-        _lock?.Saw(answer);
-        _openRun = answer.Value("open");
-        return new HostAnswer(HostLook.Read(answer, paths, units), answer.Text);
+        string[] scripts = [.. all.Select(q => q.Script).Where(s => s.Length > 0).Distinct()];
+        if (known is null)
+        {
+            return await LookAsync(paths, units, scripts, mayFail, cancellationToken);
+        }
+
+        (paths, units) = ([.. paths.Except(known.State.Paths.Keys)], [.. units.Except(known.State.Units.Keys)]);
+        string[] open = [.. scripts.Except(known.Parts.Keys)];
+        HostAnswer rest = paths.Length + units.Length + open.Length == 0
+            ? new(known.State, "") : await LookAsync(paths, units, open, mayFail, cancellationToken);
+        return rest.With(known, scripts);
     }
 
     /// <summary>
@@ -150,6 +157,23 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         }
 
         await link.DisposeAsync();
+    }
+
+    private async Task<HostAnswer> LookAsync(
+        string[] paths, string[] units, string[] scripts, bool mayFail, CancellationToken cancellationToken)
+    {
+        string script = HostLook.Script(paths, units) + HostLockScript.Look + HostQuery.Join(scripts, mayFail);
+        RemoteOutput output = await RunAsync("look at the host", script, LookTimeout, cancellationToken, repeatable: true);
+        RemoteAnswer answer = output.ThrowIfFailed().Answer;
+        _lock?.Saw(answer);
+        _openRun = answer.Value("open");
+
+        // Where a script may have failed, or a name on the host looks like the line between two, nothing is kept for later.
+        string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
+        return new HostAnswer(HostLook.Read(answer, paths, units), answer.Text)
+        {
+            Parts = !mayFail && parts.Length == scripts.Length ? scripts.Zip(parts).ToDictionary() : [],
+        };
     }
 
     private Task<RemoteOutput> RepeatAsync(Func<int, RemoteShell, Task<RemoteOutput>> step, CancellationToken cancellationToken)

@@ -6,6 +6,14 @@ namespace EtcdHa.Core.Hosts;
 /// <summary>Told just before and after each batch of changes, which is one round trip's; an exception refuses the batch.</summary>
 internal interface IStepWatch
 {
+    /// <summary>What it wants to know of the host: asked with the look that the changes are decided on.</summary>
+    IEnumerable<HostQuery> Queries => [];
+
+    /// <summary>The answer to <see cref="Queries"/>.</summary>
+    void Saw(HostAnswer answer)
+    {
+    }
+
     /// <summary>The changes are about to be applied; an exception leaves the host as it is.</summary>
     /// <param name="changes">The batch, never empty, unchanged steps left out.</param>
     Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken);
@@ -21,6 +29,17 @@ internal sealed record StepTools(OperationLog Log, IStepWatch? Watch = null)
 
     /// <summary>The time certificates must be valid at.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
+
+    /// <summary>A look behind the host's lock, after which nothing was changed; null: there is none.</summary>
+    public HostAnswer? Known { get; init; }
+
+    /// <summary>The look that a step decides on, and its watch with it.</summary>
+    public async Task<HostAnswer> LookAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
+    {
+        HostAnswer answer = await session.AskAsync([.. queries, .. Watch?.Queries ?? []], cancellationToken, known: Known);
+        Watch?.Saw(answer);
+        return answer;
+    }
 
     public async Task ApplyAsync(IReadOnlyList<StepChange> changes, Func<Task> apply, CancellationToken cancellationToken)
     {

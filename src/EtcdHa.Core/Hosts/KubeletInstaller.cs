@@ -28,7 +28,7 @@ internal static class KubeletInstaller
         HostSession session, MemberSite site, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
     {
         HostQuery<KubeletDecision> query = Query(site, options);
-        HostAnswer answer = await session.AskAsync([query], cancellationToken);
+        HostAnswer answer = await tools.LookAsync(session, [query], cancellationToken);
         (KubeletSettings settings, string? version, UnitState unit, IReadOnlyList<StepChange> changes) = answer.Of(query);
         foreach (string warning in settings.Warnings)
         {
@@ -43,7 +43,7 @@ internal static class KubeletInstaller
                 [restart],
                 async () =>
                 {
-                    unit = await RestartAsync(session, site, tools.KubeletTimeout, cancellationToken);
+                    unit = await RestartAsync(session, site, unit, tools.KubeletTimeout, cancellationToken);
                     if (KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
                         string dropIn = options.DropInPath;
@@ -120,10 +120,10 @@ internal static class KubeletInstaller
             : null;
 
     private static async Task<UnitState> RestartAsync(
-        HostSession session, MemberSite site, TimeSpan wait, CancellationToken cancellationToken)
+        HostSession session, MemberSite site, UnitState unit, TimeSpan wait, CancellationToken cancellationToken)
     {
-        RemoteOutput answer = await session.ChangeAsync(
-            "restart the kubelet", UnitRestart.Script(MemberSteps.KubeletUnit, wait), wait + TimeSpan.FromSeconds(30), cancellationToken);
+        string script = UnitRestart.Script(MemberSteps.KubeletUnit, wait, isEnabled: unit.UnitFileState == "enabled");
+        RemoteOutput answer = await session.ChangeAsync("restart the kubelet", script, wait + TimeSpan.FromSeconds(30), cancellationToken);
         if (answer.ExitCode == UnitRestart.NotRunning)
         {
             string journal = KubeletJournal.Excerpt(answer.Text);

@@ -18,13 +18,11 @@ internal static class StaticPodInstaller
         HostSession session, MemberSite site, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
         CancellationToken cancellationToken)
     {
-        if (expected is not null)
-        {
-            RefuseWrongFiles(site, await session.AskAsync(MemberFilesChecker.Query(site, expected, tools.Now), cancellationToken));
-        }
-
+        HostQuery<IReadOnlyList<CheckedFile>> check =
+            expected is null ? new("", _ => []) : MemberFilesChecker.Query(site, expected, tools.Now);
         var kubelet = new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
-        HostAnswer answer = await session.AskAsync([.. Queries(site), kubelet], cancellationToken);
+        HostAnswer answer = await tools.LookAsync(session, [check, .. Queries(site), kubelet], cancellationToken);
+        RefuseWrongFiles(site, answer.Of(check));
         foreach (string warning in Warnings(site, answer, kubeletIsConfigured: false))
         {
             tools.Log.Warning(warning);

@@ -10,11 +10,13 @@ internal static class CertificateFactory
 {
     /// <param name="validity">Time from <paramref name="now"/> to the end of validity; kubeadm's default is 87600 h.</param>
     /// <param name="rules">What kubeadm of the version does; null: the newest.</param>
+    /// <param name="newKey">Gives its key; null: it is made here.</param>
     public static PemWithKey CreateAuthority(
-        EtcdKeyAlgorithm algorithm, DateTimeOffset now, TimeSpan validity, KubeadmCertificateRules? rules = null)
+        EtcdKeyAlgorithm algorithm, DateTimeOffset now, TimeSpan validity, KubeadmCertificateRules? rules = null,
+        Func<EtcdKeyAlgorithm, PrivateKey>? newKey = null)
     {
         rules ??= KubeadmCertificateRules.Newest;
-        using PrivateKey key = PrivateKey.Generate(algorithm);
+        using PrivateKey key = (newKey ?? PrivateKey.Generate)(algorithm);
         CertificateWriter content = new()
         {
             Profile = KubeadmCertificates.AuthorityOf(rules),

@@ -11,13 +11,20 @@ internal sealed class DisturbanceDeferredException : Exception;
 /// <param name="inner">Told when the governor has let a change pass, and when it is proven; null: nobody.</param>
 internal sealed class GovernedWatch(Governor? governor, HostSession session, MemberSite site, IStepWatch? inner = null) : IStepWatch
 {
+    private readonly HostQuery<HostEtcd> _etcd = HostEtcd.Query(site.Topology, site.Member);
     private Passage? _passage;
+    private bool _hasNoEtcd;
+
+    public IEnumerable<HostQuery> Queries => [_etcd];
+
+    // Without a process, a manifest and data there is no member, and none can come back. Any other host is asked just before the change.
+    public void Saw(HostAnswer answer) => _hasNoEtcd = answer.Of(_etcd) is { MayRun: false, Data.Owner: EtcdDataOwner.None };
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        if (changes.Where(Disturbs).MaxBy(c => c.Step.Effect) is { } change)
+        if (!_hasNoEtcd && changes.Where(Disturbs).MaxBy(c => c.Step.Effect) is { } change)
         {
-            HostEtcd host = await session.AskAsync(HostEtcd.Query(site.Topology, site.Member), cancellationToken);
+            HostEtcd host = await session.AskAsync(_etcd, cancellationToken);
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
             {
                 _passage = governor is null

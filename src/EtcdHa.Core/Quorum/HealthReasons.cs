@@ -3,8 +3,8 @@ using EtcdHa.Core.Releases;
 
 namespace EtcdHa.Core.Quorum;
 
-/// <summary>Says why members are not healthy: what their endpoints said, and etcd's log or that its image is missing, where it can be told
-/// soon.</summary>
+/// <summary>Says why members are not healthy: what their endpoints said, and etcd's log or why it never started, where that can be
+/// told soon.</summary>
 internal sealed class HealthReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
@@ -12,13 +12,17 @@ internal sealed class HealthReasons(ClusterHosts hosts)
     public async Task<string> OfAsync(EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
         => string.Join("; ", await Task.WhenAll(rows.Where(r => !r.Healthy).Select(async row =>
         {
-            string log = row.Member is null ? "" : await LogAsync(topology, row.Member, cancellationToken);
-            return $"{row.Member?.Name ?? row.Endpoint}: {row.Error}"
-                + (log.Length > 0 ? $" (etcd's log: {log})"
-                    : row.Member is { } member && await LacksImageAsync(topology, member, cancellationToken)
-                        ? $" ({EtcdImage.For(topology)} is not on the host; Install-EtcdImage pulls it, or tells why it cannot)"
-                    : "");
+            string cause = row.Member is null ? "" : await CauseAsync(topology, row.Member, cancellationToken);
+            return $"{row.Member?.Name ?? row.Endpoint}: {row.Error}{(cause.Length > 0 ? $" ({cause})" : "")}";
         })));
+
+    private async Task<string> CauseAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+        => await LogAsync(topology, member, cancellationToken) is { Length: > 0 } log ? $"etcd's log: {log}"
+            : await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), LogTime, cancellationToken) is not { } host ? ""
+            : host is { IsKubeletRunning: false, Own.Count: 0 } ? "the kubelet does not run; journalctl -u kubelet on the host tells why"
+            : await LacksImageAsync(topology, member, cancellationToken)
+                ? $"{EtcdImage.For(topology)} is not on the host; Install-EtcdImage pulls it, or tells why it cannot"
+            : "";
 
     private async Task<bool> LacksImageAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
         => await hosts.TryAskAsync(member, KubeletFacts.Query, LogTime, cancellationToken) is { } facts

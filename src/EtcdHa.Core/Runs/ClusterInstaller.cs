@@ -5,6 +5,7 @@ using EtcdHa.Core.Hosts.Preflight;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Procedures;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Runs;
 
@@ -34,6 +35,7 @@ internal sealed class ClusterInstaller(
         CancellationToken cancellationToken)
     {
         DateTimeOffset start = clock.GetUtcNow();
+        using KeyStock? keys = StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
         var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
         Planned planned = await planner.PlanAsync(request, events, cancellationToken);
         if (planned.Plan is not { } plan)
@@ -48,7 +50,7 @@ internal sealed class ClusterInstaller(
 
         bool may = await mayRun(plan);
         EtcdRun run;
-        IReadOnlyList<MemberLook> looks = planned.Looks;
+        IEnumerable<IReadOnlyList<CheckedFile>> found;
         if (plan.IsEmpty)
         {
             if (may)
@@ -58,28 +60,30 @@ internal sealed class ClusterInstaller(
             }
 
             run = Unchanged(plan, start);
+            found = planned.Looks.Select(look => look.Answer.Of(FilesOf(look.Site)));
         }
         else
         {
-            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken)))
+            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: planned.Looks)))
             {
                 return null;
             }
 
             await Ready(cancellationToken);
-            run = await new PlanRunner(hosts, hostRun, journal, health, settings, clock).RunAsync(plan, events, cancellationToken);
+            run = await new PlanRunner(hosts, hostRun, journal, health, settings, clock) { Keys = keys }
+                .RunAsync(plan, events, cancellationToken);
             if (run.Outcome == EtcdRunOutcome.Failed)
             {
                 return run;
             }
 
             PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsRight(run, m))] };
-            looks = await ClusterLook.AtAllAsync(after, hosts, settings.ThrottleLimit, events, cancellationToken);
+            found = await ClusterLook.AtAllAsync(
+                after, hosts, settings.ThrottleLimit, events, (session, site, token) => session.AskAsync(FilesOf(site), token),
+                cancellationToken);
         }
 
-        DateTimeOffset now = clock.GetUtcNow();
-        IEnumerable<CheckedFile> found = looks.SelectMany(l => l.Answer.Of(MemberFilesChecker.Query(l.Site, l.Site.Expected(), now)));
-        EtcdFileCheck[] files = [.. found.Select(f => f.Row)];
+        EtcdFileCheck[] files = [.. found.SelectMany(host => host).Select(f => f.Row)];
         string wrong = string.Join("; ", files.Where(f => !f.Passed).Select(f => $"{f.Member}: {f.Path}: {string.Join(", ", f.Findings)}"));
         if (wrong.Length > 0)
         {
@@ -111,6 +115,9 @@ internal sealed class ClusterInstaller(
         return ended;
     }
 
+    private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberSite site)
+        => MemberFilesChecker.Query(site, site.Expected(), clock.GetUtcNow());
+
     private static bool IsRight(EtcdRun run, EtcdMember member) => !run.Steps
         .Where(r => r.Step.HostName is not null && r.Step.Member?.Name == member.Name)
         .Any(r => r.Outcome is EtcdPlanStepOutcome.Failed or EtcdPlanStepOutcome.Skipped);
@@ -129,7 +136,10 @@ internal sealed class ClusterInstaller(
 
     /// <summary>Checks the hosts as <c>Test-EtcdHost</c> does; what is an error is told of each.</summary>
     /// <param name="anyData">True: whose data lies there does not matter, as none of it stays.</param>
-    public async Task<bool> AreFitAsync(PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false)
+    /// <param name="known">The looks of a plan, whose run will refuse it where they no longer hold.</param>
+    public async Task<bool> AreFitAsync(
+        PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false,
+        IReadOnlyList<MemberLook>? known = null)
     {
         EtcdPlanSettings asked = request.Settings;
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
@@ -139,7 +149,7 @@ internal sealed class ClusterInstaller(
             member => hosts.OpenAsync(member, cancellationToken))));
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
             request.Topology,
-            checkedHosts,
+            [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
             new PreflightOptions(
                 EtcdManifestGenerator.Native, asked.CgroupDriver, asked.ContainerRuntimeEndpoint, asked.StaleData,
                 KubeletSetting: asked.KubeletSetting),
@@ -176,30 +186,28 @@ internal sealed class ClusterInstaller(
         PlanRequest request, EtcdRun run, RunEvents events, CancellationToken cancellationToken)
     {
         events.Progress(null, "Waiting until the cluster is healthy");
-        long start = clock.GetTimestamp();
-        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(run.Topology, cancellationToken);
-        while (!IsHealthy() && clock.GetElapsedTime(start) < settings.HealthTimeout)
-        {
-            foreach (EtcdEndpointHealth row in rows)
-            {
-                string? coming = GetsData && row.MemberId is null
-                    ? await ComingAsync(run.Topology, row.Member!, rows, cancellationToken) : null;
-                events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
-            }
-
-            await Task.Delay(settings.Governor.Pause, cancellationToken);
-            rows = await health.CheckAsync(run.Topology, cancellationToken);
-        }
-
+        IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
+            () => health.CheckAsync(run.Topology, cancellationToken), IsEnough, settings.HealthTimeout, TellAsync, clock,
+            cancellationToken);
         foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
         {
             events.Warning(warning);
         }
 
-        return (rows, IsHealthy() ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken));
+        return (rows, rows.All(IsEnough) ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken));
 
-        bool IsHealthy() => rows.All(r
-            => r.Healthy || !request.Members.Any(m => m.Name == r.Member!.Name) || !IsRight(run, r.Member!));
+        bool IsEnough(EtcdEndpointHealth row)
+            => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsRight(run, row.Member!);
+
+        async Task TellAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
+        {
+            foreach (EtcdEndpointHealth row in now)
+            {
+                string? coming = GetsData && row.MemberId is null
+                    ? await ComingAsync(run.Topology, row.Member!, now, cancellationToken) : null;
+                events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
+            }
+        }
     }
 
     private async Task<string?> ComingAsync(

@@ -9,15 +9,21 @@ internal static class ClusterLook
 {
     /// <summary>Looks at every host; those that fail are told to <see cref="RunEvents.HostFailed"/>.</summary>
     /// <returns>What was seen, in the order of the request's members; fewer than these when hosts failed.</returns>
-    public static async Task<IReadOnlyList<MemberLook>> AtAllAsync(
+    public static Task<IReadOnlyList<MemberLook>> AtAllAsync(
         PlanRequest request, ClusterHosts hosts, int throttleLimit, RunEvents events, CancellationToken cancellationToken)
+        => AtAllAsync(request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
+
+    /// <summary>The same with another look than the procedure's.</summary>
+    public static async Task<IReadOnlyList<T>> AtAllAsync<T>(
+        PlanRequest request, ClusterHosts hosts, int throttleLimit, RunEvents events,
+        Func<HostSession, MemberSite, CancellationToken, Task<T>> look, CancellationToken cancellationToken)
     {
-        var looks = new ConcurrentDictionary<string, MemberLook>(StringComparer.Ordinal);
+        var looks = new ConcurrentDictionary<string, T>(StringComparer.Ordinal);
         await ForEachHostAsync(request.Members, throttleLimit, events, async (member, token) =>
         {
             events.Progress(member, "Looking");
             HostSession session = await hosts.OpenAsync(member, token);
-            looks[member.Name] = await PageProcedure.LookAsync(session, request.Site(member, session), token);
+            looks[member.Name] = await look(session, request.Site(member, session), token);
         }, cancellationToken);
         return [.. request.Members.Where(m => looks.ContainsKey(m.Name)).Select(m => looks[m.Name])];
     }

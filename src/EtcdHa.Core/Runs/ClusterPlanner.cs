@@ -85,7 +85,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         => Plan(request, Look(request, now), [], NoDecisions, now);
 
     private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
-        => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, request.Settings.ExcludeCaKey, now);
+        => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, request.Settings.ExcludeCaKey, now, request.Keys);
 
     private static MemberChanges Decide(MemberLook look, StagedMemberPlan staged, List<string> warnings)
     {

@@ -13,10 +13,11 @@ internal sealed class MemberRunner(
     TimeProvider clock)
 {
     /// <param name="now">The plan as it would be now.</param>
+    /// <param name="looks">What it was made of, behind the hosts' locks.</param>
     /// <param name="cancellationToken">Stops before the next batch of a host.</param>
-    public async Task RunAsync(EtcdPlan now, CancellationToken cancellationToken)
+    public async Task RunAsync(EtcdPlan now, IReadOnlyList<MemberLook> looks, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdMember> disturbed = await TogetherAsync(now, cancellationToken);
+        IReadOnlyList<EtcdMember> disturbed = await TogetherAsync(now, looks, cancellationToken);
 
         // A host that failed may have its member down: no other one must be touched.
         if (failures.Count > 0)
@@ -29,7 +30,7 @@ internal sealed class MemberRunner(
         else if (disturbed.Count > 0)
         {
             await governor.RollAsync(
-                disturbed, (member, token) => PhasesAsync(member, PageProcedure.OnHosts, isAlone: true, token), Abandon,
+                disturbed, (member, token) => PhasesAsync(member, PageProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
                 (member, _) => Skip(member), cancellationToken);
         }
 
@@ -43,7 +44,8 @@ internal sealed class MemberRunner(
 
     // Hosts without an etcd that could be disturbed: together, and together once more to start, as a new cluster needs a majority.
     // Returns the members that are to be done alone.
-    private async Task<IReadOnlyList<EtcdMember>> TogetherAsync(EtcdPlan now, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdMember>> TogetherAsync(
+        EtcdPlan now, IReadOnlyList<MemberLook> looks, CancellationToken cancellationToken)
     {
         var alone = new ConcurrentDictionary<string, bool>(
             request.Members.Where(m => recorder.OpenAt(m).Any(s => s.IsDisruptive)).Select(m => KeyValuePair.Create(m.Name, true)));
@@ -68,7 +70,9 @@ internal sealed class MemberRunner(
                 {
                     try
                     {
-                        await PhasesAsync(member, phases, isAlone: false, token);
+                        // Whatever starts an etcd is decided on a look of its own.
+                        HostAnswer? known = phases.Key ? null : looks.First(l => l.Member.Name == member.Name).Answer;
+                        await PhasesAsync(member, phases, isAlone: false, known, token);
                     }
                     catch (DisturbanceDeferredException)
                     {
@@ -82,7 +86,8 @@ internal sealed class MemberRunner(
     }
 
     // A running etcd may be disturbed only while no other member is worked on.
-    private async Task PhasesAsync(EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, CancellationToken cancellationToken)
+    private async Task PhasesAsync(
+        EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, HostAnswer? known, CancellationToken cancellationToken)
     {
         foreach (HostPhase phase in phases)
         {
@@ -99,8 +104,9 @@ internal sealed class MemberRunner(
 
             // What may surprise was told with the plan.
             var log = new OperationLog(failures.Events.Verbose, _ => { });
-            var tools = new StepTools(log, watch) { KubeletTimeout = settings.KubeletTimeout, Now = clock.GetUtcNow() };
+            var tools = new StepTools(log, watch) { KubeletTimeout = settings.KubeletTimeout, Now = clock.GetUtcNow(), Known = known };
             await phase.ApplyAsync(session, site, tools, cancellationToken);
+            known = null;
 
             // The answer to a batch that was applied may have been lost: then the next look found it as wanted.
             foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Runs;
 
@@ -8,6 +9,9 @@ namespace EtcdHa.Core.Runs;
 /// <param name="StagingPath">The staging folder, absolute; it need not exist.</param>
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)
 {
+    /// <summary>Where the steps on the workstation take new keys from; null: they make them.</summary>
+    public KeyStock? Keys { get; init; }
+
     public MemberSite Site(EtcdMember member, HostSession session)
         => new(Topology, member, session.HostName, StagingPath) { Settings = Settings };
 }

@@ -17,6 +17,9 @@ namespace EtcdHa.Core.Runs;
 internal sealed class PlanRunner(
     ClusterHosts hosts, HostRun hostRun, IRunJournal? journal, IClusterHealth health, RunSettings settings, TimeProvider clock)
 {
+    /// <summary>Keys that were made beforehand; null: none.</summary>
+    public KeyStock? Keys { get; init; }
+
     /// <param name="plan">The plan. Steps that an earlier run of it did are not done again.</param>
     /// <param name="cancellationToken">Stops at the next safe point: never between two files of one part.</param>
     /// <returns>The run's record, also when hosts failed.</returns>
@@ -103,7 +106,7 @@ internal sealed class PlanRunner(
     private async Task<string> StepsAsync(EtcdRun run, RunRecorder recorder, RunEvents events, CancellationToken cancellationToken)
     {
         var failures = new HostFailures(events);
-        PlanRequest request = RequestOf(run);
+        PlanRequest request = RequestOf(run) with { Keys = Keys };
         var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
         Planned planned = await planner.PlanAsync(request, failures.Events, cancellationToken);
         if (planned.Plan is not { } now)
@@ -128,7 +131,7 @@ internal sealed class PlanRunner(
         await WorkstationAsync(planned.Staged, recorder, events, cancellationToken);
         var log = new OperationLog(events.Verbose, events.Warning);
         var governor = new Governor(request.Topology, hosts, health, settings.Governor, log, clock);
-        await new MemberRunner(request, hosts, governor, recorder, failures, settings, clock).RunAsync(now, cancellationToken);
+        await new MemberRunner(request, hosts, governor, recorder, failures, settings, clock).RunAsync(now, planned.Looks, cancellationToken);
         return failures.ToString();
     }
 

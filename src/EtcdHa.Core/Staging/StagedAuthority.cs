@@ -34,7 +34,8 @@ internal sealed class StagedAuthority(StagingFolder folder, string name = Kubead
         }
 
         Task<PemWithKey> making = Task.Run(
-            () => CertificateFactory.CreateAuthority(topology.KeyAlgorithm, now, topology.CaCertificateValidity, rules), cancellationToken);
+            () => CertificateFactory.CreateAuthority(topology.KeyAlgorithm, now, topology.CaCertificateValidity, rules, folder.NewKey),
+            cancellationToken);
         using PemWithKey made = (await KeyMaking.AllOrNone([making]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
 
         // The key first, as kubeadm does: a certificate without its key would pass for an external CA.

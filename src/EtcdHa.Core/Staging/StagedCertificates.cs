@@ -134,7 +134,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             {
                 bool keepsKey = leaf.AwaitsCertificate && replacement != CertificateReplacement.All;
                 using PrivateKey key = (keepsKey ? folder.ReadKey(folder.KeyPath(member, leaf.Profile.Name), out _) : null)
-                    ?? PrivateKey.Generate(topology.KeyAlgorithm);
+                    ?? folder.NewKey(topology.KeyAlgorithm);
                 return CertificateFactory.CreateLeaf(leaf.Profile, issuer, key, now, topology.CertificateValidity, rules);
             },
             cancellationToken))).ConfigureAwait(false);

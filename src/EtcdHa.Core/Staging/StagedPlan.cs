@@ -11,9 +11,10 @@ internal sealed record StagedPlan(
 {
     /// <exception cref="EtcdCertificateException">What is there is wrong or has expired.</exception>
     public static StagedPlan Look(
-        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, bool excludeCaKey, DateTimeOffset now)
+        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, bool excludeCaKey, DateTimeOffset now,
+        KeyStock? keys)
     {
-        var folder = new StagingFolder(stagingPath);
+        var folder = new StagingFolder(stagingPath) { Keys = keys };
         string[] configs = [.. members.Select(m => KubeadmConfigWriter.Write(topology, m))];
         EtcdCertificateAuthority? authority = folder.Authority.Find(now);
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
@@ -55,6 +56,11 @@ internal sealed record StagedPlan(
             ];
         }
     }
+
+    /// <summary>Begins to make the keys of a staging folder that has no certificates yet.</summary>
+    public static KeyStock? BeginKeys(EtcdTopology topology, int members, string stagingPath)
+        => new StagingFolder(stagingPath).HasCertificates
+            ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
     // The hosts have the same ones, or get them by the plan.
     private static IEnumerable<string> Ending(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)

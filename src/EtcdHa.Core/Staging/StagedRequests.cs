@@ -54,7 +54,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     private PemWithKey Request(CertificateProfile profile, bool keepsKey)
     {
         using PrivateKey key = (keepsKey ? folder.ReadKey(folder.KeyPath(member, profile.Name), out _) : null)
-            ?? PrivateKey.Generate(topology.KeyAlgorithm);
+            ?? folder.NewKey(topology.KeyAlgorithm);
         return CertificateFactory.CreateRequest(profile, key);
     }
 

@@ -29,6 +29,9 @@ internal sealed class StagingFolder
         Files = new StagingFiles(Path);
     }
 
+    /// <summary>Where <see cref="NewKey"/> takes keys from; null: it makes them.</summary>
+    public KeyStock? Keys { get; init; }
+
     public string Path { get; }
     public StagingFiles Files { get; }
     public StagedAuthority Authority => new(this);
@@ -76,6 +79,8 @@ internal sealed class StagingFolder
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
 
     public string ManifestPath(EtcdMember member) => Join(MemberFolder(member), ManifestName);
+
+    public PrivateKey NewKey(EtcdKeyAlgorithm algorithm) => Keys?.Take(algorithm) ?? PrivateKey.Generate(algorithm);
 
     public string CertificatesFolder(EtcdMember member) => Join(MemberFolder(member), CertificatesName);
 

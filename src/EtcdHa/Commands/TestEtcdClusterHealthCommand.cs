@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Etcd;
@@ -64,8 +63,6 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private const string OneBoolean = "Quiet";
     private const int ActivityId = 2379;
     private const string Activity = "Waiting for a healthy etcd cluster";
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private (string? Ca, string? Certificate, string? Key) _files;
 
@@ -145,21 +142,14 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
                 credentials[work.StagingPath] = await CredentialsAsync(work, pipeline, cancellationToken);
             }
 
-            long start = Stopwatch.GetTimestamp();
-            while (true)
-            {
-                EtcdEndpointHealth[] rows = [.. EtcdStatus.Compare(await Task.WhenAll(members.Select(CheckAsync)))];
-                bool isHealthy = rows.All(r => r.Healthy);
-                TimeSpan waited = Stopwatch.GetElapsedTime(start);
-                if (isHealthy || !Wait || waited.TotalSeconds >= TimeoutSec)
-                {
-                    Report(Explained(rows), isHealthy, pipeline);
-                    return;
-                }
-
-                ShowProgress(pipeline, rows, waited);
-                await Task.Delay(Pause, cancellationToken);
-            }
+            IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
+                async () => [.. EtcdStatus.Compare(await Task.WhenAll(members.Select(CheckAsync)))],
+                row => row.Healthy,
+                TimeSpan.FromSeconds(Wait ? TimeoutSec : 0),
+                async (now, waited) => ShowProgress(pipeline, now, waited),
+                TimeProvider.System,
+                cancellationToken);
+            Report(Explained([.. rows]), rows.All(r => r.Healthy), pipeline);
         }
         finally
         {
@@ -218,11 +208,11 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    private void ShowProgress(IPipeline pipeline, EtcdEndpointHealth[] rows, TimeSpan waited)
+    private void ShowProgress(IPipeline pipeline, IReadOnlyList<EtcdEndpointHealth> rows, TimeSpan waited)
     {
         EtcdEndpointHealth waitsFor = rows.First(r => !r.Healthy);
         pipeline.WriteProgress(new ProgressRecord(
-            ActivityId, Activity, $"{rows.Count(r => r.Healthy)} of {rows.Length} healthy; {waitsFor.Member}: {waitsFor.Error}")
+            ActivityId, Activity, $"{rows.Count(r => r.Healthy)} of {rows.Count} healthy; {waitsFor.Member}: {waitsFor.Error}")
         {
             PercentComplete = (int)Math.Min(100, 100 * waited.TotalSeconds / TimeoutSec),
             SecondsRemaining = Math.Max(0, TimeoutSec - (int)waited.TotalSeconds),

@@ -122,6 +122,17 @@ public sealed class KubeletInstallerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_port_that_was_open_before_does_not_prove_a_kubelet_that_ends_a_moment_later()
+    {
+        await using TestHost host = await WithKubeletAsync();
+        using Process kubelet = Kubelet(Argument);
+        host.Unit(pid: kubelet.Id);
+        host.Install("sleep", $"unit={host.Root}/unit; case $1 in 0.0*) /usr/bin/sleep $1 ;; *) {Becomes("failed", "failed", 0)} ;; esac");
+
+        Assert.Equal("KubeletNotRunning", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
+    }
+
+    [Fact]
     public async Task A_kubelet_that_comes_up_anew_each_time_it_is_looked_at_is_not_up()
     {
         await using TestHost host = await WithKubeletAsync();

@@ -1,8 +1,10 @@
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Hosts;
+using EtcdHa.Core.Tests.Ssh;
 
 namespace EtcdHa.Core.Tests.Runs;
 
@@ -10,6 +12,31 @@ namespace EtcdHa.Core.Tests.Runs;
 [Collection(KubeletPort.Users)]
 public sealed class PlanRunnerTests
 {
+    [Fact]
+    public async Task A_new_host_is_not_looked_at_twice_without_a_change_between()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        EtcdPlan plan = await cluster.PlanAsync();
+
+        await cluster.RunAsync(plan);
+
+        IEnumerable<string> kinds = cluster.Host.Traffic.Skip(1).Select(t => new FakeCommand(t.Command, t.Input).Script!).Select(script
+            => script.Contains("printf 'user|", StringComparison.Ordinal) ? "look "
+            : script.Contains("printf 'step|", StringComparison.Ordinal) ? "change " : "");
+        Assert.Equal("look change change look change look change ", string.Concat(kinds));
+    }
+
+    [Fact]
+    public async Task A_kubelet_that_has_ended_is_why_a_member_is_not_healthy()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        EtcdEndpointHealth row = new() { Endpoint = "", Member = cluster.Member, Healthy = false, Took = default, Error = "refused" };
+
+        string why = await new HealthReasons(cluster.Hosts).OfAsync(cluster.Topology, [row], default);
+
+        Assert.StartsWith("infra0: refused (the kubelet does not run;", why, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_plan_is_run_step_by_step_and_leaves_nothing_to_plan()
     {

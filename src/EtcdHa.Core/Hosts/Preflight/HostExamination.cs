@@ -49,7 +49,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         DateTimeOffset asked = clock.GetUtcNow();
         try
         {
-            Look = await session.AskAsync(queries, cancellationToken, mayFail: true);
+            Look = await session.AskAsync(queries, cancellationToken, mayFail: true, host.Known);
             Clock = ClockSample.Of(asked, clock.GetUtcNow(), Look.Values("clock"));
         }
         catch (EtcdHaException e)

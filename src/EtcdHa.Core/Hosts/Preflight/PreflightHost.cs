@@ -7,6 +7,9 @@ namespace EtcdHa.Core.Hosts.Preflight;
 internal sealed record PreflightHost(
     EtcdMember Member, string HostName, ExpectedFiles Expected, HostSession? Session, EtcdHaException? Failure)
 {
+    /// <summary>What a plan's look has told already; null: nothing.</summary>
+    public HostAnswer? Known { get; init; }
+
     /// <summary>Connects to a member's host; a host that cannot be reached is a result, not an exception.</summary>
     /// <param name="nameOf">Tells the SSH target; may fail as <paramref name="open"/> may.</param>
     public static async Task<PreflightHost> OpenAsync(
