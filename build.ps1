@@ -17,22 +17,29 @@ Package  builds Release into output/EtcdHa/<version>, the folder that goes onto 
 Format   checks the code's style and changes nothing.
 Lab      builds, starts three hosts on this machine, runs the documented procedure on them and shows the cluster's health.
 LabDown  ends the lab; nothing of it stays mounted or running.
+Benchmark packages, and measures the module against its rivals on a lab of seven hosts: a table, and output/speed.json.
 
 .PARAMETER Configuration
 Debug (default) or Release; Package always takes Release.
+
+.PARAMETER Scenario
+What Benchmark measures; docs/speed.md names them. Default: all.
 #>
 [CmdletBinding()]
 param(
-    [ValidateSet('Build', 'Test', 'Package', 'Format', 'Lab', 'LabDown')]
+    [ValidateSet('Build', 'Test', 'Package', 'Format', 'Lab', 'LabDown', 'Benchmark')]
     [string] $Task = 'Build',
 
     [ValidateSet('Debug', 'Release')]
-    [string] $Configuration = 'Debug'
+    [string] $Configuration = 'Debug',
+
+    [string[]] $Scenario = @()
 )
 
 $ErrorActionPreference = 'Stop'
 $root = $PSScriptRoot
 $lab = "$root/tests/Lab/lab"
+$version = (Import-PowerShellDataFile "$root/EtcdHa.psd1").ModuleVersion
 $pester = "$root/output/pester/6.2.0"
 # The PowerShell that runs this script, as a command; the .NET tool's has no program of its own.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
@@ -57,6 +64,12 @@ function Invoke-Build {
 
 function Test-LabPossible {
     $IsLinux -and [Environment]::UserName -eq 'root'
+}
+
+# The command of a lab beside that of -Task Lab.
+function Get-Lab {
+    param([string] $Name)
+    'env', "ETCDHA_LAB_NETNS=$Name", "ETCDHA_LAB_STATE=/run/$Name", $lab
 }
 
 # xUnit's test projects are programs of their own.
@@ -87,7 +100,7 @@ function Invoke-Test {
         if (Test-LabPossible) {
             Invoke-Program $lab tools
             foreach ($lane in $lanes) {
-                $lane.Prefix = $prefix = 'env', "ETCDHA_LAB_NETNS=$($lane.Lab)", "ETCDHA_LAB_STATE=/run/$($lane.Lab)", $lab
+                $lane.Prefix = $prefix = Get-Lab $lane.Lab
                 Invoke-Program @prefix up --hosts 5
             }
         }
@@ -157,13 +170,32 @@ function Invoke-Test {
     if ($failed -gt 0) { exit 1 }
 }
 
+# Compiles what a first command spends its time on ahead of time, for this kind of machine. Others use the assemblies beside it.
+function Add-ReadyToRun {
+    param([string] $Bin)
+    $dotnet, $runtime = [Environment]::Version, [Runtime.InteropServices.RuntimeInformation]::RuntimeIdentifier
+    $package = "microsoft.netcore.app.crossgen2.$runtime"
+    $compiler = "$root/output/$package/$dotnet/tools/crossgen2$(if ($IsWindows) { '.exe' })"
+    if (-not (Test-Path $compiler)) { $null = dotnet package download "$package@$dotnet" --output "$root/output" 2>&1 }
+    if (-not (Test-Path $compiler)) {
+        Write-Warning "There is no $package $dotnet. The module is whole without it; its first command takes a second longer."
+        return
+    }
+    if (-not $IsWindows) { Invoke-Program chmod +x $compiler }
+    $target = New-Item -ItemType Directory "$Bin/Dependencies/net$($dotnet.Major)-$runtime"
+    $references = (Split-Path ([object].Assembly.Location)), $Bin, "$Bin/Dependencies" | ForEach-Object { "--reference=$_/*.dll" }
+    foreach ($name in 'EtcdHa.Core', 'Renci.SshNet', 'YamlDotNet', 'Tomlyn', 'Grpc.Net.Client') {
+        $null = Invoke-Program $compiler "$Bin/Dependencies/$name.dll" --optimize --out "$target/$name.dll" @references
+    }
+}
+
 function Invoke-Package {
-    $version = (Import-PowerShellDataFile "$root/EtcdHa.psd1").ModuleVersion
     $target = "$root/output/EtcdHa/$version"
     if (Test-Path $target) { Remove-Item $target -Recurse }
     # The build lays out bin/ in the target as it does in the checkout; the rest of the module lies beside it.
     # Analyzers take most of a build's time, and judge the same source in the solution's.
     Invoke-Build src/EtcdHa @('-c', 'Release', "-p:ModuleFolder=$target/bin/", '-p:RunAnalyzers=false')
+    Add-ReadyToRun "$target/bin"
     Copy-Item "$root/EtcdHa.psd1", "$root/en-US", "$root/fr", "$root/it" $target -Recurse
     Copy-Item "$root/tests/Cluster" "$target/Tests" -Recurse
 
@@ -189,6 +221,21 @@ Take it down: tests/Lab/lab down
 '@
 }
 
+function Invoke-Benchmark {
+    if (-not (Test-LabPossible)) { throw 'The benchmark makes hosts of its own: it needs Linux and root.' }
+    Invoke-Package
+    Invoke-Build tests/EtcdHa.Benchmarks @('-c', 'Release', '-p:RunAnalyzers=false')
+    $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll", '--scenarios'
+    $own = Get-Lab etcdha-benchmark
+    try {
+        Invoke-Program @own up --hosts 7
+        Invoke-Program @own exec @runner "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" @Scenario
+    }
+    finally {
+        Invoke-Program @own down
+    }
+}
+
 switch ($Task) {
     'Build' { Invoke-Build }
     'Test' { Invoke-Test }
@@ -196,4 +243,5 @@ switch ($Task) {
     'Format' { Invoke-Program dotnet format "$root/EtcdHa.sln" --verify-no-changes }
     'Lab' { Invoke-Lab }
     'LabDown' { Invoke-Program $lab down }
+    'Benchmark' { Invoke-Benchmark }
 }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 
 namespace EtcdHa;
@@ -33,11 +34,16 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         private static readonly string Folder =
             Path.Combine(Path.GetDirectoryName(typeof(ModuleLifecycle).Assembly.Location)!, "Dependencies");
 
+        // A package has some of them once more, compiled ahead of time for the kind of machine it was made on (ReadyToRun).
+        private static readonly string Compiled =
+            Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
+
         // What is not in the folder (.NET, PowerShell, EtcdHa.Model) is shared with the session: null falls back to the default context.
         protected override Assembly? Load(AssemblyName assemblyName)
         {
-            string path = Path.Combine(Folder, assemblyName.Name + ".dll");
-            return File.Exists(path) ? LoadFromAssemblyPath(path) : null;
+            string file = assemblyName.Name + ".dll";
+            string? path = Array.Find([Path.Combine(Compiled, file), Path.Combine(Folder, file)], File.Exists);
+            return path is null ? null : LoadFromAssemblyPath(path);
         }
     }
 }

@@ -50,11 +50,11 @@ internal sealed class LabCluster : IDisposable
 
     /// <summary>Runs a function of rivals.sh.</summary>
     /// <returns>The milliseconds that it tells; 0 when it tells none.</returns>
-    public async Task<double> RivalAsync(string function)
+    public async Task<double> RivalAsync(string function, string argument = "")
     {
         string told = await Programs.RunAsync(
             "env", "", "-C", Folder, $"HOSTS={string.Join(' ', _members.Select(m => $"{m.Name}={m.Address}"))}",
-            $"KUBEADM={Bench.Kubeadm}", $"ALGORITHM={_algorithm}", "timeout", "180", "bash", Bench.Script("rivals.sh"), function);
+            $"KUBEADM={Bench.Kubeadm}", $"ALGORITHM={_algorithm}", "timeout", "180", "bash", Bench.Script("rivals.sh"), function, argument);
         return told.Length == 0 ? 0 : double.Parse(told, CultureInfo.InvariantCulture);
     }
 

@@ -21,9 +21,11 @@ internal static class NewCluster
             () => PageAsync(bench, cluster),
             () => BuildAsync(bench.Warm, cluster, Install),
             () => BuildAsync(bench.Warm, cluster, Steps),
-            () => ColdAsync(bench, cluster, memory));
+            () => ColdAsync(bench, cluster, memory),
+            () => BuildAsync(bench.Warm, cluster, Install + " -SkipHostCheck"));
         yield return new("Install-EtcdCluster, 3 members", took[2], "the floor", took[0]) { Target = 1.3 };
         yield return new("Install-EtcdCluster, 3 members", took[2], "the page", took[1]) { Target = 0.6 };
+        yield return new("the same with -SkipHostCheck, as the page has none", took[5], "the page", took[1]);
         yield return new("README's pipeline of single steps", took[3], "the floor", took[0]) { Target = 1.5 };
         yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "the page", took[1]);
         yield return new("its peak memory beyond an empty pwsh", memory) { Unit = "MB", Target = 60 };

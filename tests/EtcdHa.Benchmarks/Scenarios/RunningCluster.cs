@@ -34,6 +34,24 @@ internal static class RunningCluster
         await cluster.ResetAsync();
     }
 
+    /// <summary>A backup, checked byte by byte and against the members, and a real etcd started with it.</summary>
+    public static async IAsyncEnumerable<Row> DrillAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
+        string drill = $"{cluster.Topology} | Backup-EtcdCluster {cluster.Folder}/backups";
+        string boot = $"{drill} | Test-EtcdSnapshot -Boot -Live {cluster.Folder}/etcd.yaml";
+        await cluster.RivalAsync("fill", "20");
+        List<double>[] took = await Rounds.TakeAsync(5, () => bench.Warm.RunAsync(drill), () => bench.Warm.RunAsync(boot));
+        yield return new("backup of 20 MB, proven by the members", took[0]) { Target = 3000 };
+        yield return new("the same, and an etcd started with it", took[1]) { Target = 3000 };
+        await cluster.RivalAsync("fill", "480");
+        using Prompt prompt = await bench.NewPromptAsync();
+        yield return new("backup of 500 MB in a new pwsh", [await prompt.RunAsync(drill)]);
+        yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB", Target = 100 };
+        await cluster.ResetAsync();
+    }
+
     /// <summary>Each cluster has its own folder and its own connections, 20 ms away; behind all are the same three hosts.</summary>
     public static async IAsyncEnumerable<Row> ManyAsync(Bench bench)
     {

@@ -17,6 +17,7 @@ internal static class ScenarioRunner
         ("Copy", NewCluster.CopyAsync),
         ("Running", RunningCluster.LooksAsync),
         ("Roll", RunningCluster.RollAsync),
+        ("Drill", RunningCluster.DrillAsync),
         ("Clusters", RunningCluster.ManyAsync),
         ("Start", Workstation.StartAsync),
         ("Artefacts", Workstation.ArtefactsAsync),

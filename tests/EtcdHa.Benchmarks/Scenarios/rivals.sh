@@ -51,6 +51,12 @@ reset() {
 
 health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint health --cluster; }
 
+fill() { # MEGABYTES
+    for key in $(seq "$1"); do
+        head -c 1000000 /dev/urandom | etcdctl --endpoints "https://${addresses[0]}:2379" put "$1-$key" >/dev/null
+    done
+}
+
 # What the hosts take themselves: all files are there, and the manifest waits beside its folder.
 floor() {
     for name in "${names[@]}"; do
