@@ -23,7 +23,10 @@ internal static class HealthWait
             }
 
             await waiting(rows, waited);
-            double pause = Math.Clamp(waited.TotalMilliseconds / 20, ShortestPause, LongestPause);
+
+            // Through SSH each question may be a login that is refused, and hosts count those.
+            double pause = rows.Any(row => row.From is not null && !row.Healthy) ? LongestPause
+                : Math.Clamp(waited.TotalMilliseconds / 20, ShortestPause, LongestPause);
             await Task.Delay(TimeSpan.FromMilliseconds(pause), clock, cancellationToken);
         }
     }

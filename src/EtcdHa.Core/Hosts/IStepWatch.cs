@@ -27,6 +27,9 @@ internal sealed record StepTools(OperationLog Log, IStepWatch? Watch = null)
 {
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>True when the kubelet has an etcd to start, whose health is waited for: that proves that it stays up.</summary>
+    public bool EtcdProvesKubelet { get; init; }
+
     /// <summary>The time certificates must be valid at.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 

@@ -43,7 +43,7 @@ internal static class KubeletInstaller
                 [restart],
                 async () =>
                 {
-                    unit = await RestartAsync(session, site, unit, tools.KubeletTimeout, cancellationToken);
+                    unit = await RestartAsync(session, site, unit, tools, cancellationToken);
                     if (KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
                         string dropIn = options.DropInPath;
@@ -120,9 +120,10 @@ internal static class KubeletInstaller
             : null;
 
     private static async Task<UnitState> RestartAsync(
-        HostSession session, MemberSite site, UnitState unit, TimeSpan wait, CancellationToken cancellationToken)
+        HostSession session, MemberSite site, UnitState unit, StepTools tools, CancellationToken cancellationToken)
     {
-        string script = UnitRestart.Script(MemberSteps.KubeletUnit, wait, isEnabled: unit.UnitFileState == "enabled");
+        TimeSpan wait = tools.KubeletTimeout;
+        string script = UnitRestart.Script(MemberSteps.KubeletUnit, wait, unit.UnitFileState == "enabled", tools.EtcdProvesKubelet);
         RemoteOutput answer = await session.ChangeAsync("restart the kubelet", script, wait + TimeSpan.FromSeconds(30), cancellationToken);
         if (answer.ExitCode == UnitRestart.NotRunning)
         {

@@ -7,9 +7,8 @@ namespace EtcdHa.Core.Hosts;
 /// The script that reloads systemd, enables and restarts the kubelet's unit, waits until it is up, and then prints its state. Up means: the
 /// same main process runs, and it listens on its healthz port, 127.0.0.1:10248. The kubelet opens that port only after it has reached the
 /// container runtime and opened the manifest folder (kubelet <c>cmd/kubelet/app/server.go</c>, <c>run</c>), so this is the proof that it
-/// reads the folder; read from /proc, it needs no program on the host. That is enough for a host's first kubelet, which
-/// the etcd that starts under it proves further. Where the port was open before, or a process has ended since, the process must also stay
-/// for three quarters of a second.
+/// reads the folder; read from /proc, it needs no program on the host. A kubelet may still end after that: unless something
+/// else will prove it, its process must have run for three quarters of a second.
 /// </summary>
 internal static class UnitRestart
 {
@@ -24,21 +23,20 @@ internal static class UnitRestart
             case $shown in *SubState=running*) echo "$shown" ;; esac
         }
         is_up() {
-            listening || return 1
-            [ -z "$doubt" ] || sleep 0.75
-            before=$now doubt=yes
+            listening || { pause=0.05; return 1; }
+            before=$now pause=$steady
             now=$(process)
             [ -n "$now" ] && [ "$now" = "$before" ]
         }
-        since=$(date +%s) doubt=
-        ! listening || doubt=yes
+        since=$(date +%s) steady=0.75 pause=0.05
+        [ "$later" = 1 ] && ! listening || pause=$steady
         systemctl daemon-reload
         [ "$enabled" = 1 ] || systemctl is-enabled --quiet -- "$name" || systemctl enable -- "$name" || :
         systemctl restart -- "$name" || :
         now=$(process)
         uptime
         deadline=$((up + wait + 1))
-        until sleep 0.05; is_up; do
+        until sleep "$pause"; is_up; do
             uptime
             [ "$up" -ge "$deadline" ] || continue
             journal() { journalctl "$@" --since "@$since" -n 60 --no-pager -q -o cat 2>/dev/null || :; }
@@ -52,8 +50,9 @@ internal static class UnitRestart
 
     /// <param name="wait">Time allowed to come up once systemctl has returned.</param>
     /// <param name="isEnabled">True when it was just seen to be.</param>
-    public static string Script(string unit, TimeSpan wait, bool isEnabled)
+    /// <param name="isProvenLater">As <see cref="StepTools.EtcdProvesKubelet"/>.</param>
+    public static string Script(string unit, TimeSpan wait, bool isEnabled, bool isProvenLater)
         => HostLook.UnitFunction + string.Create(
-            CultureInfo.InvariantCulture,
-            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} enabled={(isEnabled ? 1 : 0)}\n") + Body;
+            CultureInfo.InvariantCulture, $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)}\n")
+            + $"enabled={(isEnabled ? 1 : 0)} later={(isProvenLater ? 1 : 0)}\n" + Body;
 }

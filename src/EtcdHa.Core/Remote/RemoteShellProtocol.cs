@@ -137,6 +137,7 @@ internal static class RemoteShellProtocol
     // Standard input moves to descriptor 3, so that no program in the script swallows the lines that follow.
     // The script is evaluated in a subshell: `exit`, a syntax error and `set -e` end it, not the frame.
     // `read` would take longer for a script than running it does: dd takes what has come of its line, in one read, and `read` the rest.
+    // Asked for less than 8 KiB, the dd of old uutils takes more.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -148,7 +149,8 @@ internal static class RemoteShellProtocol
             IFS= read -r input_line <&3 || { echo 'the connection broke before all input came' >&2; return 74; }
             printf %s "$input_line" | base64 -d
         }
-        script=$(dd bs={{length}} count=1 <&3 2>/dev/null)
+        script=
+        [ {{length}} -lt 8192 ] || script=$(dd bs={{length}} count=1 <&3 2>/dev/null)
         read -r rest <&3 && script=$script$rest && [ "${#script}" = {{length}} ] || exit 74
         printf '%s begin\n' {{marker}}
         printf '%s begin\n' {{marker}} >&2

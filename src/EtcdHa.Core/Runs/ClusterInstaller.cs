@@ -14,6 +14,8 @@ namespace EtcdHa.Core.Runs;
 internal sealed class ClusterInstaller(
     ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IClusterHealth health, RunSettings settings, TimeProvider clock)
 {
+    private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(250);
+
     /// <summary>What else is to be done once all is checked, before anything is touched.</summary>
     public Func<CancellationToken, Task> Ready { get; init; } = _ => Task.CompletedTask;
 
@@ -48,7 +50,10 @@ internal sealed class ClusterInstaller(
             events.Warning(warning);
         }
 
+        // While somebody thought about the question, anything may have happened on the hosts.
+        long asked = clock.GetTimestamp();
         bool may = await mayRun(plan);
+        IReadOnlyList<MemberLook>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Looks : null;
         EtcdRun run;
         IEnumerable<IReadOnlyList<CheckedFile>> found;
         if (plan.IsEmpty)
@@ -64,13 +69,13 @@ internal sealed class ClusterInstaller(
         }
         else
         {
-            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: planned.Looks)))
+            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known)))
             {
                 return null;
             }
 
             await Ready(cancellationToken);
-            run = await new PlanRunner(hosts, hostRun, journal, health, settings, clock) { Keys = keys }
+            run = await new PlanRunner(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock) { Keys = keys }
                 .RunAsync(plan, events, cancellationToken);
             if (run.Outcome == EtcdRunOutcome.Failed)
             {
@@ -136,7 +141,7 @@ internal sealed class ClusterInstaller(
 
     /// <summary>Checks the hosts as <c>Test-EtcdHost</c> does; what is an error is told of each.</summary>
     /// <param name="anyData">True: whose data lies there does not matter, as none of it stays.</param>
-    /// <param name="known">The looks of a plan, whose run will refuse it where they no longer hold.</param>
+    /// <param name="known">What the hosts have told just now.</param>
     public async Task<bool> AreFitAsync(
         PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false,
         IReadOnlyList<MemberLook>? known = null)

@@ -71,7 +71,7 @@ internal sealed class MemberRunner(
                     try
                     {
                         // Whatever starts an etcd is decided on a look of its own.
-                        HostAnswer? known = phases.Key ? null : looks.First(l => l.Member.Name == member.Name).Answer;
+                        MemberLook? known = phases.Key ? null : looks.First(l => l.Member.Name == member.Name);
                         await PhasesAsync(member, phases, isAlone: false, known, token);
                     }
                     catch (DisturbanceDeferredException)
@@ -87,7 +87,7 @@ internal sealed class MemberRunner(
 
     // A running etcd may be disturbed only while no other member is worked on.
     private async Task PhasesAsync(
-        EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, HostAnswer? known, CancellationToken cancellationToken)
+        EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberLook? known, CancellationToken cancellationToken)
     {
         foreach (HostPhase phase in phases)
         {
@@ -104,7 +104,13 @@ internal sealed class MemberRunner(
 
             // What may surprise was told with the plan.
             var log = new OperationLog(failures.Events.Verbose, _ => { });
-            var tools = new StepTools(log, watch) { KubeletTimeout = settings.KubeletTimeout, Now = clock.GetUtcNow(), Known = known };
+            var tools = new StepTools(log, watch)
+            {
+                KubeletTimeout = settings.KubeletTimeout,
+                EtcdProvesKubelet = settings.AwaitsHealth && known is { Etcd.MayRun: false },
+                Now = clock.GetUtcNow(),
+                Known = known?.Answer,
+            };
             await phase.ApplyAsync(session, site, tools, cancellationToken);
             known = null;
 

@@ -14,6 +14,9 @@ internal sealed record RunSettings
     /// <summary>Time the cluster has to become healthy once all is done.</summary>
     public TimeSpan HealthTimeout { get; init; } = TimeSpan.FromSeconds(120);
 
+    /// <summary>True when the run has only completed once its members are healthy.</summary>
+    public bool AwaitsHealth { get; init; }
+
     public GovernorSettings Governor { get; init; } = new();
     public string ModuleVersion { get; init; } = "";
 }

@@ -23,7 +23,8 @@ internal sealed class Bench : IDisposable
     public static async Task<Bench> OpenAsync(string module)
     {
         Bench bench = new(module);
-        bench.Warm = await bench.NewPromptAsync();
+        bench.Warm = await Prompt.StartAsync();
+        await bench.Warm.RunAsync(bench.Import);
         if (Kubeadm is { } kubeadm)
         {
             bench.PageTool = "kubeadm " + (await Programs.RunAsync(kubeadm, "", "version", "-o", "short")).Trim();
@@ -38,14 +39,6 @@ internal sealed class Bench : IDisposable
     public static string Script(string name) => Path.Combine(AppContext.BaseDirectory, "Scenarios", name);
 
     public string NewPath() => Path.Combine(_folder.FullName, $"{++_paths}");
-
-    /// <summary>A pwsh that has imported the module and done nothing else.</summary>
-    public async Task<Prompt> NewPromptAsync()
-    {
-        Prompt prompt = await Prompt.StartAsync();
-        await prompt.RunAsync(Import);
-        return prompt;
-    }
 
     public void Dispose()
     {

@@ -23,10 +23,10 @@ internal static class NewCluster
             () => BuildAsync(bench.Warm, cluster, Steps),
             () => ColdAsync(bench, cluster, memory),
             () => BuildAsync(bench.Warm, cluster, Install + " -SkipHostCheck"));
-        yield return new("Install-EtcdCluster, 3 members", took[2], "the floor", took[0]) { Target = 1.3 };
-        yield return new("Install-EtcdCluster, 3 members", took[2], "the page", took[1]) { Target = 0.6 };
+        yield return new("Install-EtcdCluster, warm, 3 members", took[2], "the floor", took[0]) { Target = 1.3 };
+        yield return new("Install-EtcdCluster, warm, 3 members", took[2], "the page", took[1]) { Target = WithKubeadm(0.6) };
         yield return new("the same with -SkipHostCheck, as the page has none", took[5], "the page", took[1]);
-        yield return new("README's pipeline of single steps", took[3], "the floor", took[0]) { Target = 1.5 };
+        yield return new("README's pipeline of single steps, warm", took[3], "the floor", took[0]) { Target = 1.5 };
         yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "the page", took[1]);
         yield return new("its peak memory beyond an empty pwsh", memory) { Unit = "MB", Target = 60 };
         await cluster.ResetAsync();
@@ -80,15 +80,18 @@ internal static class NewCluster
         using LabCluster cluster = new(bench, 3, algorithm, roundTrip);
         List<double>[] took = await Rounds.TakeAsync(
             5, () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
-        yield return new($"Install-EtcdCluster, {what}", took[2], "the floor", took[0]);
-        yield return new($"Install-EtcdCluster, {what}", took[2], "the page", took[1]) { Target = target };
+        yield return new($"Install-EtcdCluster, warm, {what}", took[2], "the floor", took[0]);
+        yield return new($"Install-EtcdCluster, warm, {what}", took[2], "the page", took[1]) { Target = WithKubeadm(target) };
         await cluster.ResetAsync();
     }
 
+    // With openssl in its place the page has less to do.
+    private static double? WithKubeadm(double target) => Bench.Kubeadm is null ? null : target;
+
     private static async Task<double> ColdAsync(Bench bench, LabCluster cluster, List<double> memory)
     {
-        using Prompt prompt = await bench.NewPromptAsync();
-        double took = await BuildAsync(prompt, cluster, Install);
+        using Prompt prompt = await Prompt.StartAsync();
+        double took = await prompt.RunAsync(bench.Import) + await BuildAsync(prompt, cluster, Install);
         memory.Add(prompt.Memory);
         return took;
     }

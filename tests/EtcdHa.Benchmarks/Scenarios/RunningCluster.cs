@@ -46,8 +46,8 @@ internal static class RunningCluster
         yield return new("backup of 20 MB, proven by the members", took[0]) { Target = 3000 };
         yield return new("the same, and an etcd started with it", took[1]) { Target = 3000 };
         await cluster.RivalAsync("fill", "480");
-        using Prompt prompt = await bench.NewPromptAsync();
-        yield return new("backup of 500 MB in a new pwsh", [await prompt.RunAsync(drill)]);
+        using Prompt prompt = await Prompt.StartAsync();
+        yield return new("backup of 500 MB in a new pwsh, once", [await prompt.RunAsync($"{bench.Import}; {drill}")]);
         yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB", Target = 100 };
         await cluster.ResetAsync();
     }
@@ -69,9 +69,10 @@ internal static class RunningCluster
             {
                 foreach (int count in (int[])[1, 10, 100])
                 {
-                    using Prompt prompt = await bench.NewPromptAsync();
-                    double took = await prompt.RunAsync($"& {{ {string.Join("; ", clusters[..count].Select(c => c.Topology))} }} | {cmdlet}");
-                    yield return new($"{cmdlet} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}", [took]);
+                    using Prompt prompt = await Prompt.StartAsync();
+                    string topologies = string.Join("; ", clusters[..count].Select(c => c.Topology));
+                    double took = await prompt.RunAsync($"{bench.Import}; & {{ {topologies} }} | {cmdlet}");
+                    yield return new($"{cmdlet} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}, once", [took]);
                     yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
                 }
             }

@@ -121,15 +121,23 @@ public sealed class KubeletInstallerTests : IDisposable
         Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
     }
 
-    [Fact]
-    public async Task A_port_that_was_open_before_does_not_prove_a_kubelet_that_ends_a_moment_later()
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public async Task An_open_port_does_not_prove_a_kubelet_that_ends_a_moment_later(bool wasOpen, bool etcdProvesIt)
     {
         await using TestHost host = await WithKubeletAsync();
         using Process kubelet = Kubelet(Argument);
         host.Unit(pid: kubelet.Id);
         host.Install("sleep", $"unit={host.Root}/unit; case $1 in 0.0*) /usr/bin/sleep $1 ;; *) {Becomes("failed", "failed", 0)} ;; esac");
+        string opens = wasOpen ? "true" : $"/usr/bin/grep -qs ^restart {host.Root}/systemctl.log";
+        host.Install("grep", $"case $* in *:2808*) {opens} ;; *) exec /usr/bin/grep \"$@\" ;; esac");
+        StepTools tools = new(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1), EtcdProvesKubelet = etcdProvesIt };
 
-        Assert.Equal("KubeletNotRunning", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => KubeletInstaller.InstallAsync(host.Session, TestHost.Site(Samples.Page()), new(), tools, default));
+
+        Assert.Equal("KubeletNotRunning", error.ErrorId);
     }
 
     [Fact]

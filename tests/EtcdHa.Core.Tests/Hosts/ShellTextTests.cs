@@ -20,7 +20,7 @@ public sealed partial class ShellTextTests
         { "paths", HostLook.Script([Hostile, "~/" + Hostile], []) },
         { "units", HostLook.Script([], [Hostile]) },
         { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>()).Script },
-        { "restart", UnitRestart.Script(Hostile, TimeSpan.FromSeconds(5), isEnabled: false) },
+        { "restart", UnitRestart.Script(Hostile, TimeSpan.FromSeconds(5), isEnabled: false, isProvenLater: false) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
         { "data directory", DataDirectoryState.Query(Samples.Page() with { DataDirectory = Hostile }, Samples.Page().Members[0]).Script },
         { "etcds", EtcdProcess.Query(Samples.Page() with { DataDirectory = Hostile }).Script },
