@@ -8,7 +8,9 @@ using EtcdHa.Core.Hosts.Restoring;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Releases;
 using EtcdHa.Core.Remote;
+using EtcdHa.Core.Snapshots;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
 
@@ -25,16 +27,21 @@ internal sealed class ClusterRestore(
     PlanRequest request, RestoreSource source, IReadOnlyCollection<string> lost, ClusterHosts hosts, HostRun hostRun, IRunJournal journal,
     ClusterHealth health, RunSettings settings, RunEvents events, TimeProvider clock)
 {
-    /// <summary>Kubernetes' clients must never see a revision again that meant something else: nobody wrote so much since.</summary>
-    private const long RaisedBy = 1_000_000_000;
-
     private readonly long _start = clock.GetTimestamp();
     private readonly ConcurrentDictionary<string, Found> _found = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RestoreTool> _tools = new(StringComparer.Ordinal);
     private readonly HostFailures _failures = new(events);
     private readonly Governor _governor = new(
         request.Topology, hosts, health, settings.Governor, new OperationLog(events.Verbose, events.Warning), clock);
 
     private EtcdTopology _wanted = request.Topology;
+
+    /// <summary>Told the new cluster's topology as soon as the hosts have its data and the staging folder its token, whatever comes of
+    /// the start.</summary>
+    public Action<EtcdTopology> Staged { get; init; } = _ => { };
+
+    /// <summary>The file that all members' data is made of, on each host.</summary>
+    private string KeptPath => UnixPath.Join(RestoreMark.Folder(_wanted), "snapshot.db");
 
     /// <summary>The members whose hosts are there.</summary>
     private EtcdMember[] Members => [.. request.Topology.Members.Where(m => _found.ContainsKey(m.Name))];
@@ -46,8 +53,8 @@ internal sealed class ClusterRestore(
 
     /// <summary>Looks at the hosts and at the cluster, and changes nothing.</summary>
     /// <returns>What will be done, in words.</returns>
-    /// <exception cref="EtcdClusterException"><c>HostMayServe</c>, <c>EtcdStillServes</c>, <c>EtcdMayServe</c>, <c>RestoreWithoutQuorum</c>, <c>SurvivorWithoutData</c>:
-    /// there is, or could be, a quorum; or nothing to restore.</exception>
+    /// <exception cref="EtcdClusterException"><c>HostMayServe</c>, <c>EtcdStillServes</c>, <c>EtcdMayServe</c>,
+    /// <c>RestoreWithoutQuorum</c>, <c>SurvivorWithoutData</c>: there is, or could be, a quorum; or nothing to restore.</exception>
     public async Task<string> LookAsync(CancellationToken cancellationToken)
     {
         await LookAtHostsAsync(cancellationToken);
@@ -99,47 +106,24 @@ internal sealed class ClusterRestore(
             return null;
         }
 
-        if (source.Survivor is { } survivor && open.Contains(survivor))
+        RestoreRevisions revisions = Members.Select(MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
+            ?? RestoreRevisions.After(await NewestKnownAsync(cancellationToken), clock.GetUtcNow());
+        await PrepareAsync(open, revisions, mayKeepRevision, cancellationToken);
+        if (_failures.Count == 0 && source.Survivor is { } survivor && open.Contains(survivor))
         {
             await ClearStopAsync(open, cancellationToken);
             await ForEachAsync([survivor], "Ending its etcd", async (site, restorer, token) =>
             {
-                await restorer.MarkAsync(IdOf(_wanted), token);
                 await StopAsync(survivor, token);
                 await restorer.KeepDatabaseAsync(token);
             }, cancellationToken);
         }
 
-        RestoreFile? file = _failures.Count > 0 || open.Length == 0 ? null : await FileAsync(cancellationToken);
-        await ForEachAsync(open, "Making its new data", async (site, restorer, token) =>
+        if (_failures.Count == 0 && open.Length > 0)
         {
-            await restorer.MarkAsync(IdOf(_wanted), token);
-            await restorer.KeepOnlyOfAsync(file!, token);
-            HostSession session = await hosts.OpenAsync(site.Member, token);
-            RestoreMark? mark = await session.AskAsync(RestoreMark.Query(_wanted), token);
-            if (mark is { IsReady: true })
-            {
-                return;
-            }
+            await MakeDataAsync(open, revisions, cancellationToken);
+        }
 
-            RestoreTool tool = await RestoreTool.FindAsync(session, site, hostRun.Log, token);
-            if (!tool.CanRaiseRevision && !mayKeepRevision)
-            {
-                throw new EtcdHostException("RestoreKeepsRevision", site.HostName, tool.Program) { Subject = site.Member };
-            }
-
-            if (!tool.CanRaiseRevision && site.Member == open[0])
-            {
-                events.Warning("Revisions are not raised: a client that saw the old cluster may take new data for what it knows.");
-            }
-
-            if (mark is not { HasFile: true })
-            {
-                await restorer.UploadAsync(file!, token);
-            }
-
-            await restorer.MakeAsync(tool, tool.CanRaiseRevision ? RaisedBy : 0, source.IsSealed, token);
-        }, cancellationToken);
         if (_failures.Count > 0)
         {
             return null;
@@ -152,11 +136,26 @@ internal sealed class ClusterRestore(
             await restorer.PutAsync(token);
         }, cancellationToken);
         await ForEachAsync(Members, "Starting", (_, restorer, token) => restorer.MarkStartedAsync(token), cancellationToken);
-        return _failures.Count > 0 ? null : await StartAsync(cancellationToken);
+        return _failures.Count > 0 ? null : await StartAsync(revisions, cancellationToken);
     }
 
-    // Of the same file for the same members.
-    private string IdOf(EtcdTopology wanted) => $"{source.Id} for {wanted.ClusterId}";
+    /// <summary>Proves that the cluster's own list has the members that were planned, as voters, and no others.</summary>
+    /// <exception cref="EtcdClusterException"><c>RestoredMembersDiffer</c>.</exception>
+    internal static void RequirePlanned(EtcdQuorum found)
+    {
+        EtcdTopology wanted = found.Topology;
+        string planned = List(wanted.Members.Select(m => $"{EtcdIds.Hex(EtcdIds.MemberId(wanted, m))}={m.PeerUrl(wanted)}"));
+        string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
+        if (!found.IsListKnown || listed != planned)
+        {
+            throw new EtcdClusterException("RestoredMembersDiffer", wanted, found.IsListKnown ? listed : "?", planned) { Subject = found };
+        }
+
+        static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
+    }
+
+    // Of the same file for the same members by the same program: another one may raise revisions where the first could not.
+    private string IdOf(EtcdTopology wanted) => $"{source.Id} for {wanted.ClusterId} by {EtcdImage.For(wanted)}";
 
     // Its ID is known beforehand; a member that loses its data later does not found a cluster of its own with it.
     private EtcdTopology Founded(string token)
@@ -258,24 +257,73 @@ internal sealed class ClusterRestore(
     private HostQuery<MemberState> StateOf(EtcdMember member, HostSession session)
         => MemberState.Query(request.Topology, member, request.Site(member, session).Kubelet);
 
-    private async Task<RestoreFile> FileAsync(CancellationToken cancellationToken)
+    private async Task<long> NewestKnownAsync(CancellationToken cancellationToken)
     {
-        if (source.File is { } file)
-        {
-            return RestoreFile.Of(file, source.Id);
-        }
-
-        HostSession session = await hosts.OpenAsync(source.Survivor!, cancellationToken);
-        return await RestoreFile.OfAsync(session, UnixPath.Join(RestoreMark.Folder(_wanted), "snapshot.db"), cancellationToken);
+        DataPosition?[] found = await Task.WhenAll(Members.Where(m => _found[m.Name].Data.HasMember)
+            .Select(m => HostDatabase.PositionAsync(hosts, m, HostDatabase.PathOf(_wanted), cancellationToken)));
+        return found.Append(source.Content is null ? null : DataPosition.Of(source.Content)).Max(p => p?.Revision) ?? 0;
     }
 
-    private async Task<EtcdClusterRestore?> StartAsync(CancellationToken cancellationToken)
+    // What would keep a host from making its data is found while the survivor still runs.
+    private async Task PrepareAsync(
+        EtcdMember[] open, RestoreRevisions revisions, bool mayKeepRevision, CancellationToken cancellationToken)
+    {
+        await ForEachAsync(open, "Looking for etcd's restore", async (site, restorer, token) =>
+        {
+            await restorer.MarkAsync(IdOf(_wanted), revisions, token);
+            RestoreTool tool = await RestoreTool.FindAsync(await hosts.OpenAsync(site.Member, token), site, hostRun.Log, token);
+            _tools[site.Member.Name] = tool.CanRaiseRevision || mayKeepRevision
+                ? tool
+                : throw new EtcdHostException("RestoreKeepsRevision", site.HostName, tool.Program) { Subject = site.Member };
+        }, cancellationToken);
+        if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
+        {
+            events.Warning("Revisions are not raised: a client that saw the old cluster may take new data for what it knows.");
+        }
+    }
+
+    private async Task MakeDataAsync(EtcdMember[] open, RestoreRevisions revisions, CancellationToken cancellationToken)
+    {
+        RestoreSource here = source;
+        if (source.Survivor is { } survivor)
+        {
+            events.Progress(survivor, "Checking its data");
+            RestoreFile kept = await RestoreFile.OfAsync(await hosts.OpenAsync(survivor, cancellationToken), KeptPath, cancellationToken);
+            here = await source.FetchAsync(kept, request.StagingPath, cancellationToken);
+        }
+
+        await using FileStream? fetched = source.File is null ? here.File : null;
+        EtcdSnapshot content = here.Content!;
+        RestoreFile file = RestoreFile.Of(here.File!, content.Sha256);
+        await ForEachAsync(open, "Making its new data", async (site, restorer, token) =>
+        {
+            await restorer.KeepOnlyOfAsync(file, token);
+            HostSession session = await hosts.OpenAsync(site.Member, token);
+            RestoreMark? mark = await session.AskAsync(RestoreMark.Query(_wanted), token);
+            if (mark is { IsReady: true })
+            {
+                return;
+            }
+
+            if (mark is not { HasFile: true })
+            {
+                await restorer.UploadAsync(file, token);
+            }
+
+            RestoreTool tool = _tools[site.Member.Name];
+            long raiseBy = tool.CanRaiseRevision ? revisions.RaiseOf(content.Revision ?? 0) : 0;
+            await restorer.MakeAsync(tool, raiseBy, isSealed: content.Findings.Count == 0, token);
+        }, cancellationToken);
+    }
+
+    private async Task<EtcdClusterRestore?> StartAsync(RestoreRevisions revisions, CancellationToken cancellationToken)
     {
         using (StagingLock.Take(request.StagingPath))
         {
             StagedTopology.Write(_wanted, request.StagingPath);
         }
 
+        Staged(_wanted);
         var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock) { Started = DisarmAsync };
         EtcdRun? run = await installer.InstallAsync(
             request with { Topology = _wanted, Members = Members }, _ => Task.FromResult(true), checkHosts: false, _failures.Events,
@@ -288,12 +336,17 @@ internal sealed class ClusterRestore(
         events.Progress(null, "Proving the cluster");
         var watch = new ClusterWatch(_wanted, health, hosts, clock);
         ClusterView view = await watch.LookAsync([], cancellationToken);
+        RequirePlanned(view.Quorum);
         await DataComparison.CheckAsync(health, view, events.Warning, cancellationToken);
         foreach (EtcdMember member in Members)
         {
             await health.CallAsync(_wanted, member, DataCare.Write, cancellationToken);
         }
 
+        // A run that was interrupted may have cleaned up on some hosts.
+        DataPosition? restored = source.Content is { } content
+            ? DataPosition.Of(content)
+            : await HostDatabase.PositionAsync(hosts, Members.MaxBy(m => MarkOf(m) is not null)!, KeptPath, cancellationToken);
         await ForEachAsync(Members, "Cleaning up", (_, restorer, token) => restorer.EndAsync(token), cancellationToken);
         return new EtcdClusterRestore
         {
@@ -301,7 +354,10 @@ internal sealed class ClusterRestore(
             StagingPath = request.StagingPath,
             Source = source.ToString(),
             ClusterId = view.Quorum.ClusterId ?? "",
-            RestoredRevision = source.Revision,
+            RestoredRevision = restored?.Revision,
+            RestoredIndex = restored?.Index,
+            RestoredTerm = restored?.Term,
+            NewestKnownRevision = Math.Max(revisions.NewestKnown, restored?.Revision ?? 0),
             Revision = (await health.HashAsync(_wanted, Members[0], 0, cancellationToken)).Newest,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,

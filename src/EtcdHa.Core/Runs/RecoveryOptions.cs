@@ -1,7 +1,10 @@
 using System.Globalization;
+using EtcdHa.Core.Backups;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Hosts.DataDirectory;
+using EtcdHa.Core.Hosts.Restoring;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Snapshots;
 
 namespace EtcdHa.Core.Runs;
 
@@ -10,10 +13,10 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(15);
 
-    /// <param name="snapshots">Those that could be restored.</param>
+    /// <param name="snapshots">Those that are whole; another cluster's is shown as no way.</param>
     /// <returns>The ways, best first; empty when all members serve.</returns>
     public async Task<IReadOnlyList<EtcdRecoveryOption>> FindAsync(
-        IEnumerable<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
+        IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken)).Quorum;
         Site[] sites = await Task.WhenAll(topology.Members.Select(m => SeeAsync(m, now, cancellationToken)));
@@ -25,18 +28,23 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
         // Whoever cannot be asked may have all its data.
         Site[] able = [.. sites.Where(s => s.Data is null), .. DataGroup.Largest(sites, s => s.Data)];
         bool mayServe = able.Length > topology.Members.Count / 2;
+        ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
+        IEnumerable<EtcdRecoveryOption> survivors = sites.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
         return
         [
             .. mayServe ? [Start(able)] : Array.Empty<EtcdRecoveryOption>(),
-            .. NewestFirst([.. sites.Where(s => s.Data is { Metadata: not null }).Select(FromMember), .. snapshots.Select(FromSnapshot)]),
+            .. NewestFirst([.. survivors, .. files[EtcdRecoveryWay.RestoreFromSnapshot]]),
             .. sites.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Nothing),
+            .. files[EtcdRecoveryWay.None],
         ];
     }
 
-    /// <summary>Data whose revision is not known has at least what was written before it.</summary>
-    internal static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all) => all
-        .OrderByDescending(o => o.Revision ?? all.Where(other => other.WrittenAt <= o.WrittenAt).Max(other => other.Revision) ?? 0)
-        .ThenByDescending(o => o.WrittenAt);
+    // By what is in the data, never by a file's time. The revision counts first: term and index begin anew with each restore.
+    private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
+    {
+        long? newest = all.Max(o => o.Revision);
+        return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { Loses = o.Loses + Between(o.Revision, newest) });
+    }
 
     private async Task<Site> SeeAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
     {
@@ -47,21 +55,9 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
         Seen? seen = await hosts.TryAskAsync(member, all, HostTime, cancellationToken);
         return new(member, found?.Service ?? EtcdMemberService.NotServing, found?.Reason ?? "", seen?.Data, seen?.Size)
         {
-            Revision = found?.Health?.MemberId is null ? null : await RevisionAsync(member, cancellationToken),
+            Position = seen?.Size is null || found?.Service == EtcdMemberService.Serving
+                ? null : await HostDatabase.PositionAsync(hosts, member, HostDatabase.PathOf(topology), cancellationToken),
         };
-    }
-
-    // A member without a quorum still tells what it has.
-    private async Task<long?> RevisionAsync(EtcdMember member, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await health.HashAsync(topology, member, 0, cancellationToken)).Newest;
-        }
-        catch (Exception e) when (e is EtcdClusterException or EtcdSshException)
-        {
-            return null;
-        }
     }
 
     private EtcdRecoveryOption Start(IReadOnlyList<Site> sites) => new()
@@ -80,22 +76,27 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
 
     private EtcdRecoveryOption FromMember(Site site) => Of(site, EtcdRecoveryWay.RestoreFromMember) with
     {
-        Loses = "what the others had and it had not" + After(site.Revision),
+        Loses = site.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
         Command = $"$topology | Restore-EtcdCluster -FromMember {site.Member.Name} -ClusterName '{topology}'",
     };
 
-    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => new()
-    {
-        Topology = topology,
-        Way = EtcdRecoveryWay.RestoreFromSnapshot,
-        Source = snapshot.Path,
-        Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
-        Loses = "what was written since" + After(snapshot.Revision),
-        Revision = snapshot.Revision,
-        WrittenAt = File.GetLastWriteTimeUtc(snapshot.Path),
-        Size = snapshot.DatabaseSize,
-        Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{topology}'",
-    };
+    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, topology) is { } why
+        ? new() { Topology = topology, Way = EtcdRecoveryWay.None, Source = snapshot.Path, Has = why }
+        : new()
+        {
+            Topology = topology,
+            Way = EtcdRecoveryWay.RestoreFromSnapshot,
+            Source = snapshot.Path,
+            Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
+            Loses = "what was written since",
+            Revision = DataPosition.Of(snapshot).Revision,
+            Index = snapshot.ConsistentIndex,
+            Term = snapshot.Term,
+            WrittenAt = new BackupFiles(snapshot.Path).Read()?.Time,
+            Size = snapshot.DatabaseSize,
+            Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{topology}'"
+                + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -AllowUnproven"),
+        };
 
     private EtcdRecoveryOption Nothing(Site site) => Of(site, EtcdRecoveryWay.None);
 
@@ -105,20 +106,22 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
         Way = way,
         Source = site.Member.Name,
         Has = site.Has(topology),
-        Revision = site.Revision,
+        Revision = site.Position?.Revision,
+        Index = site.Position?.Index,
+        Term = site.Position?.Term,
         WrittenAt = site.Data?.WrittenAt,
         Size = site.Size,
     };
 
-    private static string After(long? revision)
-        => revision is null ? "" : string.Create(CultureInfo.InvariantCulture, $", after revision {revision}");
+    private static string Between(long? revision, long? newest)
+        => revision is null ? "" : $", after revision {revision}" + (newest > revision ? $" and up to {newest} at least" : "");
 
     private sealed record Seen(DataDirectoryState Data, long? Size);
 
     // Data: null where the host does not answer.
     private sealed record Site(EtcdMember Member, EtcdMemberService Service, string Reason, DataDirectoryState? Data, long? Size)
     {
-        public long? Revision { get; init; }
+        public DataPosition? Position { get; init; }
 
         /// <summary>Its host is away, or nothing runs on it though its data is there.</summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdMemberService.NotServing);

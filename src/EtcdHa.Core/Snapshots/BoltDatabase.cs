@@ -71,15 +71,16 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>Reads a bucket's entries, in their order.</summary>
+    /// <param name="onlyEnd">True: only those of its last page.</param>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
-    public void Read(Bucket bucket, EntryAction visit)
+    public void Read(Bucket bucket, EntryAction visit, bool onlyEnd = false)
     {
         try
         {
             ulong root = BinaryPrimitives.ReadUInt64LittleEndian(bucket.Value);
             if (root != 0)
             {
-                Walk(root, [], [], 0, areBuckets: false, visit);
+                Walk(root, [], [], 0, areBuckets: false, visit, onlyEnd);
             }
             else if (bucket.Value.Length >= 2 * BoltPage.HeaderLength
                 && new BoltPage(0, bucket.Value.AsSpan(BoltPage.HeaderLength), [], []) is { Kind: BoltPage.Kinds.Leaf } page)
@@ -159,7 +160,7 @@ internal sealed class BoltDatabase
     private static SnapshotDamageException Truncated() => new(EtcdSnapshotFault.Truncated, "it ends before the database does");
 
     private void Walk(
-        ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, int depth, bool areBuckets, EntryAction visit)
+        ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, int depth, bool areBuckets, EntryAction visit, bool onlyEnd = false)
     {
         BoltPage page = Load(id, from, to);
         if (page.Kind == BoltPage.Kinds.Leaf)
@@ -182,7 +183,10 @@ internal sealed class BoltDatabase
             ulong child = branch.Child;
             ReadOnlySpan<byte> first = branch.Key;
             hasMore = branch.Next();
-            Walk(child, first, hasMore ? branch.Key : to, depth + 1, areBuckets, visit);
+            if (!onlyEnd || !hasMore)
+            {
+                Walk(child, first, hasMore ? branch.Key : to, depth + 1, areBuckets, visit, onlyEnd);
+            }
         }
 
         ArrayPool<byte>.Shared.Return(own);

@@ -32,14 +32,8 @@ internal sealed class SnapshotContent
     public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {
         var database = new BoltDatabase(file, cancellationToken);
-        IReadOnlyList<BoltDatabase.Bucket> buckets = database.Buckets();
-        if (!buckets.Any(b => b.Name == "key") || !buckets.Any(b => b.Name == "meta"))
-        {
-            throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it is a bbolt database without etcd's buckets");
-        }
-
         var content = new SnapshotContent(snapshot);
-        foreach (BoltDatabase.Bucket bucket in buckets)
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database))
         {
             content._hash.Append(Encoding.Latin1.GetBytes(bucket.Name));
             database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value));
@@ -61,6 +55,25 @@ internal sealed class SnapshotContent
             IsAuthEnabled = content._snapshot.IsAuthEnabled ?? false,
         };
     }
+
+    /// <summary>Reads only the few pages that tell how far it has come.</summary>
+    /// <exception cref="SnapshotDamageException">One of these is damaged.</exception>
+    public static DataPosition ReadPosition(Stream file, CancellationToken cancellationToken)
+    {
+        var database = new BoltDatabase(file, cancellationToken);
+        var content = new SnapshotContent(new() { Path = "", Length = file.Length, Sha256 = "" });
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database).Where(b => b.Name is "key" or "meta"))
+        {
+            database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value), onlyEnd: bucket.Name == "key");
+        }
+
+        return DataPosition.Of(content._snapshot with { Revision = content._revision });
+    }
+
+    private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
+        => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
+            ? buckets
+            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it is a bbolt database without etcd's buckets");
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 

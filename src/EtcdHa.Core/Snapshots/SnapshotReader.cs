@@ -14,10 +14,7 @@ internal static class SnapshotReader
         try
         {
             EtcdSnapshot content = SnapshotContent.Read(snapshot, read, cancellationToken);
-
-            // A member whose newest entries were all compacted is at the compaction's revision.
-            long revision = Math.Max(content.Revision ?? 0, content.CompactRevision ?? 0);
-            var history = new KeyHistory(snapshot, revision, content.Entries ?? 0, cancellationToken);
+            var history = new KeyHistory(snapshot, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken);
             return content with { Keys = history.Keys, DataHash = history.Hash(content.CompactRevision) };
         }
         catch (SnapshotDamageException e)

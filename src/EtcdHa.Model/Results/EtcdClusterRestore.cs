@@ -15,10 +15,20 @@ public sealed record EtcdClusterRestore
     /// <summary>ID of the new cluster, in lower-case hex. Nobody of the old one is let in.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>The newest revision that came back: what was written after it is lost. Null: of a member's data it is not known.</summary>
+    /// <summary>The newest revision that came back: what was written after it is lost. Null: it could not be read.</summary>
     public long? RestoredRevision { get; init; }
 
-    /// <summary>The newest revision now. It was raised by a thousand million, so that clients see it only grow.</summary>
+    /// <summary>The last entry of the old cluster's Raft log that came back.</summary>
+    public ulong? RestoredIndex { get; init; }
+
+    /// <summary>The Raft term of that entry; null from etcd 3.4, too.</summary>
+    public ulong? RestoredTerm { get; init; }
+
+    /// <summary>The newest revision that the source or any host had before. Those after RestoredRevision are only in the data that was
+    /// moved aside; hosts that were lost may have had more.</summary>
+    public long NewestKnownRevision { get; init; }
+
+    /// <summary>The newest revision now. It was raised, so that clients see it only grow.</summary>
     public required long Revision { get; init; }
 
     /// <summary>How many vote.</summary>

@@ -18,10 +18,17 @@ public sealed record EtcdRecoveryOption
     /// <summary>What is lost by it; empty: nothing.</summary>
     public string Loses { get; init; } = "";
 
-    /// <summary>The newest revision it has; null where that cannot be told without starting etcd.</summary>
+    /// <summary>The newest revision it has; null where its database cannot be read.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>When its data was last written, by the clock of the host it lies on.</summary>
+    /// <summary>The last entry of the Raft log that is in its database.</summary>
+    public ulong? Index { get; init; }
+
+    /// <summary>The Raft term of that entry; null from etcd 3.4, too, which did not write it down.</summary>
+    public ulong? Term { get; init; }
+
+    /// <summary>When a member last wrote, by its host's clock, or when a backup was taken; null for a snapshot that has no record beside
+    /// it.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     /// <summary>Size of the database in bytes.</summary>

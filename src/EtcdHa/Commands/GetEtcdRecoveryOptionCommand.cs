@@ -9,8 +9,8 @@ namespace EtcdHa.Commands;
 /// <para>A host that only needs its power or its kubelet back loses nothing, and comes before all else; then what the members still have on
 /// their hosts, and the snapshots of -SnapshotPath. Command has what to run;
 /// members that Stop-EtcdMember stopped need Start-EtcdMember instead. Nothing is changed.</para>
-/// <para>A member that runs without a quorum tells the revision it has. Of one that does not run only the time of its last write is
-/// known.</para>
+/// <para>Revision, Raft index and term are read from each database, whether or not its etcd runs, and the newest comes first. A snapshot of
+/// members at other addresses comes last, as no way.</para>
 /// </remarks>
 /// <example>
 /// <summary>The quorum is lost</summary>

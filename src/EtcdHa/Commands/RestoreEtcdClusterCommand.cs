@@ -2,9 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
-using EtcdHa.Core.Snapshots;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Topology;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -16,10 +14,12 @@ namespace EtcdHa.Commands;
 /// never meet what is restored. Get-EtcdRecoveryOption shows the ways, best first.</para>
 /// <para>The snapshot is proven before anything is touched. Every host gets its new data beside the old, made by etcd's own restore of the
 /// member's image; only when all have it, what is left of the old cluster is ended, the old data moved aside on every host, and all
-/// members are started together with a token of their own. At the end all have the same data, no alarm is on, and each takes a
-/// write.</para>
-/// <para>Revisions go on a thousand million higher, so that clients which watched before see them only grow. Afterwards the API servers,
-/// controller managers, schedulers and the kubelets of all nodes must be restarted: they remember what is no more.</para>
+/// members are started together with a token of their own. At the end the cluster lists just them, all have the same data, no alarm is on,
+/// and each takes a write. The data of -FromMember is checked on this machine once its etcd has ended, and takes room in the staging folder
+/// meanwhile.</para>
+/// <para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only
+/// grow, also when a snapshot is restored a second time. Afterwards the API servers, controller managers, schedulers and the kubelets of
+/// all nodes must be restarted: they remember what is no more.</para>
 /// <para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</para>
 /// </remarks>
 /// <example>
@@ -94,7 +94,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         // API servers trust the CA that is there: another, made now, would leave them out.
         new StagingFolder(cluster.StagingPath).Authority.Read(DateTimeOffset.UtcNow);
         await using FileStream? file = _snapshotPath.Length > 0 ? File.OpenRead(_snapshotPath) : null;
-        RestoreSource source = file is null ? OfSurvivor(topology) : OfFile(file, topology, cancellationToken);
+        RestoreSource source = file is null ? OfSurvivor(topology) : RestoreSource.Of(file, topology, AllowUnproven, cancellationToken);
         if (!AllowUnproven)
         {
             StagedTopology.RefuseForeign(topology, cluster.StagingPath);
@@ -110,7 +110,10 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         };
         var restore = new ClusterRestore(
             cluster.Request(Settings), source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
-            TimeProvider.System);
+            TimeProvider.System)
+        {
+            Staged = wanted => cluster.FollowFile(wanted, wanted.Members[0]),
+        };
         if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), await restore.LookAsync(cancellationToken)))
         {
             return;
@@ -122,7 +125,6 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
             return;
         }
 
-        cluster.FollowFile(restored.Topology, restored.Topology.Members[0]);
         cluster.Pipeline.WriteWarning(
             "Restart the API servers, controller managers and schedulers now, then the kubelets of all nodes: they remember what is no more.");
         cluster.Pipeline.WriteObject(restored);
@@ -133,19 +135,5 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         EtcdMember member = topology.Members.FirstOrDefault(m => m.Name == FromMember)
             ?? throw new EtcdTopologyException("MemberNotFound", FromMember, string.Join(", ", topology.Members));
         return new(member.Name) { Survivor = member };
-    }
-
-    private RestoreSource OfFile(FileStream file, EtcdTopology topology, CancellationToken cancellationToken)
-    {
-        EtcdSnapshot found = SnapshotReader.Read(file, _snapshotPath, cancellationToken);
-        bool isOurs = found.Members.SelectMany(m => m.PeerUrls).Intersect(topology.Members.Select(m => m.PeerUrl(topology))).Any();
-        string? why = found.Integrity == EtcdSnapshotIntegrity.Invalid || (found.Integrity != EtcdSnapshotIntegrity.Verified && !AllowUnproven)
-            ? string.Join("; ", found.Findings)
-            : !isOurs && !AllowUnproven
-                ? "it is of a cluster whose members were " + string.Join(", ", found.Members.SelectMany(m => m.PeerUrls))
-            : null;
-        return why is null
-            ? new(found.Sha256) { File = file, IsSealed = found.Integrity == EtcdSnapshotIntegrity.Verified, Revision = found.Revision }
-            : throw new EtcdClusterException("SnapshotNotFit", _snapshotPath, why) { Subject = found };
     }
 }

@@ -199,6 +199,7 @@
   <Table Type="EtcdClusterRestore" Wrap="true">
     <Column>Source</Column>
     <Column Align="Right">RestoredRevision</Column>
+    <Column Align="Right">NewestKnownRevision</Column>
     <Column Align="Right">Revision</Column>
     <Column Align="Right">Serving</Column>
     <Column Align="Right">Voters</Column>
@@ -208,6 +209,8 @@
     <Column>Way</Column>
     <Column>Source</Column>
     <Column>Loses</Column>
+    <Column Align="Right">Term</Column>
+    <Column Align="Right">Index</Column>
     <Column Align="Right">Revision</Column>
     <Column As="Moment">WrittenAt</Column>
     <Column>Has</Column>

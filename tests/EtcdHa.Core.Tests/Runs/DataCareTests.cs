@@ -126,7 +126,7 @@ public sealed class DataCareTests
     private static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(ClusterHealth health, Governor governor)
         => await ClusterAlarms.ListAsync(health, await governor.LookAsync([], Token), Token);
 
-    private static EtcdCall<bool> Put(string key, int size) => new("EtcdNotWritable", "put", TimeSpan.FromSeconds(10), async (connection, limit) =>
+    internal static EtcdCall<bool> Put(string key, int size) => new("EtcdNotWritable", "put", TimeSpan.FromSeconds(10), async (connection, limit) =>
     {
         await connection.Kv.PutAsync(
             new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) }, cancellationToken: limit);

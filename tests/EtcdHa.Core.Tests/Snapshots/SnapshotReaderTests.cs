@@ -27,6 +27,13 @@ public sealed class SnapshotReaderTests
     }
 
     [Theory, MemberData(nameof(Versions))]
+    public void A_few_pages_tell_how_far_it_has_come(string version)
+    {
+        using var file = new MemoryStream(Bytes(version));
+        Assert.Equal(DataPosition.Of(Read(Bytes(version))), SnapshotContent.ReadPosition(file, default));
+    }
+
+    [Theory, MemberData(nameof(Versions))]
     public void Has_the_members_own_hash(string version)
     {
         EtcdSnapshot read = Read(Bytes(version));
@@ -63,7 +70,7 @@ public sealed class SnapshotReaderTests
         Assert.Equal(Convert.ToHexString(SHA256.HashData(Bytes(version))), read.Sha256, ignoreCase: true);
     }
 
-    private static byte[] Bytes(string version) => File.ReadAllBytes(Golden.PathOf($"snapshots/{version}/snapshot.db"));
+    internal static byte[] Bytes(string version) => File.ReadAllBytes(Golden.PathOf($"snapshots/{version}/snapshot.db"));
 
     private static EtcdSnapshot Read(byte[] bytes) => SnapshotReader.Read(new MemoryStream(bytes), "/snapshot.db", default);
 

@@ -24,13 +24,25 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("ClusterNameWrong", Refusal("-FromMember infra0", "another"));
 
         long seen = Watch(from: 1);
-        Wipe(_hosts[1], _hosts[2]);
+        using (Faults.WithoutSsh(_hosts[1]))
+        using (Faults.WithoutSsh(_hosts[2]))
+        {
+            Assert.Equal("HostMayServe", Refusal("-FromMember infra0 -LostMember infra2"));
+            Assert.Equal("RestoreWithoutQuorum", Refusal("-FromMember infra0 -LostMember infra1, infra2"));
+        }
+
+        Wipe(_hosts[2]);
+        End(_hosts[1]);
+        Assert.Equal("EtcdMayServe", Refusal("-FromMember infra0"));
+        Wipe(_hosts[1]);
         Assert.Equal([(EtcdRecoveryWay.RestoreFromMember, "infra0"), (EtcdRecoveryWay.None, "infra1"), (EtcdRecoveryWay.None, "infra2")], Ways());
         Assert.Equal("SurvivorWithoutData", Refusal("-FromMember infra1"));
         Assert.Empty(Restore("-FromMember infra0 -WhatIf").Output);
         EtcdClusterRestore restored = Assert.Single(Restore("-FromMember infra0").As<EtcdClusterRestore>());
 
         RequireWhole(restored);
+        Assert.Equal((revision, revision), (restored.RestoredRevision, restored.NewestKnownRevision));
+        Assert.True(restored is { RestoredIndex: > 0, RestoredTerm: > 0 });
         Assert.True(restored.Revision >= revision + 1_000_000_000, $"{restored.Revision} after {revision}");
         Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "get etcdha --prefix --keys-only"));
@@ -45,14 +57,9 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     {
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept snapshot");
-        _hosts[0].Root($$"""
-            cd /etc/kubernetes/pki/etcd
-            curl -fsS --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key -d '{"action": 1, "alarm": 1, "memberID": 1}' https://{{_hosts[0].Address}}:2379/v3/maintenance/alarm
-            """);
-        Assert.Contains("NOSPACE", Etcdctl(topology, "alarm list"), StringComparison.Ordinal);
-        Etcdctl(topology, "snapshot save /var/lib/etcd/saved.db");
+        RaiseNoSpace(topology);
+        Save(topology);
         string staging = _session.Get<string>("staging").Single();
-        File.WriteAllBytes(staging + ".db", Convert.FromBase64String(_hosts[0].Root("base64 -w0 /var/lib/etcd/saved.db")));
         Wipe([.. _hosts]);
 
         Assert.Equal((EtcdRecoveryWay.RestoreFromSnapshot, staging + ".db"), Ways($"-SnapshotPath '{staging}.db'").First());
@@ -81,6 +88,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal(made, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
         Assert.Equal("snapshot", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "alarm list"));
+        ScriptResult compared = _session.Run("$topology | Compare-EtcdData -StagingPath $staging").RequireNoErrors();
+        Assert.Equal(3, compared.As<EtcdDataComparison>().Count(row => row.State == EtcdDataState.Same));
         Assert.True(restored.Revision >= restored.RestoredRevision + 1_000_000_000, $"{restored.Revision} after {restored.RestoredRevision}");
     }
 
@@ -90,14 +99,74 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         EtcdTopology topology = Begin("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
         Etcdctl(topology, "put kept survivor");
         Wipe(_hosts[1], _hosts[2]);
+        string manifest = _hosts[0].Sha256("/etc/kubernetes/manifests/etcd.yaml");
 
         Assert.Equal("RestoreKeepsRevision", Refusal("-FromMember infra0"));
+        Assert.Equal(manifest, _hosts[0].Sha256("/etc/kubernetes/manifests/etcd.yaml"));
         ScriptResult result = Restore("-FromMember infra0 -AllowOldRevision");
 
         Assert.Contains(result.Warnings, w => w.StartsWith("Revisions are not raised", StringComparison.Ordinal));
         EtcdClusterRestore restored = Assert.Single(result.As<EtcdClusterRestore>());
         RequireWhole(restored);
         Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));
+    }
+
+    [LabFact(Explicit = true)] // Two restores and a repair.
+    public void Two_hosts_are_cut_and_wiped_and_a_snapshot_is_restored_without_one_of_them_and_then_again_with_higher_revisions()
+    {
+        EtcdTopology topology = Begin();
+        Etcdctl(topology, "put kept snapshot");
+        string snapshot = Save(topology);
+        Etcdctl(topology, "put kept later");
+        long revision = Revision(topology);
+        EtcdClusterRestore first;
+        try
+        {
+            LabEnvironment.Lab("cut", "infra1");
+            LabEnvironment.Lab("cut", "infra2");
+            LabEnvironment.Lab("on", "infra1");
+            Wipe(_hosts[1]);
+            first = Assert.Single(Restore($"-Snapshot '{snapshot}' -LostMember infra2").As<EtcdClusterRestore>());
+        }
+        finally
+        {
+            LabEnvironment.Lab("on", "infra2");
+        }
+
+        Assert.Equal((3, 2, revision - 1, revision), (first.Voters, first.Serving, first.RestoredRevision, first.NewestKnownRevision));
+        Wipe(_hosts[2]);
+        _session.Set("topology", first.Topology);
+        _session.Run("$topology | Repair-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        Assert.Equal("snapshot", Etcdctl(topology, "get kept --print-value-only"));
+
+        Etcdctl(topology, "put kept again");
+        long seen = Revision(topology);
+        Wipe([.. _hosts]);
+        File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
+        Assert.Equal("SnapshotNotFit", Refusal($"-Snapshot '{snapshot}'"));
+        RequireWhole(Assert.Single(Restore($"-Snapshot '{snapshot}' -AllowUnproven").As<EtcdClusterRestore>()));
+        Assert.True(Watch(from: 1) > seen);
+    }
+
+    [LabFact(Explicit = true)] // A restore, and a restart of each member.
+    public void Data_that_fills_the_quota_serves_once_that_is_raised_and_the_topologys_file_is_of_use_meanwhile()
+    {
+        EtcdTopology topology = Begin();
+        Etcdctl(topology, "put kept survivor");
+        long revision = Revision(topology);
+        RaiseNoSpace(topology);
+        Wipe(_hosts[1], _hosts[2]);
+        _session.Set("topology", topology with { IsTokenGenerated = false, ExtraArgs = [new("quota-backend-bytes", "8192")] });
+        const string Import = "$topology = Import-EtcdTopology \"$staging.yaml\"";
+        _session.Run($"$topology | Export-EtcdTopology -Path \"$staging.yaml\"; {Import}").RequireNoErrors();
+
+        Assert.Equal("RestoredWithoutSpace", Refusal("-FromMember infra0"));
+
+        Assert.NotEmpty(_session.Run($"{Import}; $topology | Get-EtcdAlarm -StagingPath $staging").RequireNoErrors().Output);
+        _session.Set("topology", _session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
+        EtcdClusterRestore restored = Assert.Single(Restore("-FromMember infra0").As<EtcdClusterRestore>());
+        RequireWhole(restored);
+        Assert.Equal((revision, ""), (restored.RestoredRevision, Etcdctl(topology, "alarm list")));
     }
 
     public void Dispose() => _session.Dispose();
@@ -109,6 +178,23 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         _session.Set("topology", topology);
         _session.Set("staging", staging);
         return topology;
+    }
+
+    private void RaiseNoSpace(EtcdTopology topology)
+    {
+        _hosts[0].Root($$"""
+            cd /etc/kubernetes/pki/etcd
+            curl -fsS --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key -d '{"action": 1, "alarm": 1, "memberID": 1}' https://{{_hosts[0].Address}}:2379/v3/maintenance/alarm
+            """);
+        Assert.Contains("NOSPACE", Etcdctl(topology, "alarm list"), StringComparison.Ordinal);
+    }
+
+    private string Save(EtcdTopology topology)
+    {
+        Etcdctl(topology, "snapshot save /var/lib/etcd/saved.db");
+        string staging = _session.Get<string>("staging").Single();
+        File.WriteAllBytes(staging + ".db", Convert.FromBase64String(_hosts[0].Root("base64 -w0 /var/lib/etcd/saved.db")));
+        return staging + ".db";
     }
 
     private string Etcdctl(EtcdTopology topology, string command)
@@ -164,9 +250,12 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     // The hosts are as set up anew.
-    private static void Wipe(params LabHost[] hosts) => Parallel.ForEach(hosts, host => host.Root("""
-        rm -f /etc/kubernetes/manifests/etcd.yaml
-        while pgrep -x etcd >/dev/null; do sleep 0.1; done
-        rm -rf /var/lib/etcd /etc/kubernetes/pki
-        """));
+    private static void Wipe(params LabHost[] hosts) => Parallel.ForEach(hosts, host =>
+    {
+        End(host);
+        host.Root("rm -rf /var/lib/etcd /etc/kubernetes/pki");
+    });
+
+    private static void End(LabHost host)
+        => host.Root("rm -f /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd >/dev/null; do sleep 0.1; done");
 }

@@ -20,10 +20,10 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
 
     /// <summary>Writes down what is restored. What another restore left in its folder goes; a folder that is none of ours is moved
     /// aside.</summary>
-    public Task MarkAsync(string source, CancellationToken cancellationToken) => ChangeAsync(
+    public Task MarkAsync(string source, RestoreRevisions revisions, CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
         $$"""
-        mark={{PosixShell.Quote($"{Topology.InitialClusterToken}|{source}")}}
+        mark={{PosixShell.Quote($"{Topology.InitialClusterToken}|{source}|{revisions.NewestKnown}|{revisions.First}")}}
         if [ "$(cat -- "$folder/mark" 2>/dev/null)" != "$mark" ]; then
             if [ -e "$folder" ] && [ ! -f "$folder/mark" ]; then mv -T -- "$folder" "$folder.$(date -u +%Y%m%dT%H%M%SZ)"; fi
             rm -rf -- "$folder"
@@ -72,7 +72,7 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
 
     /// <summary>Makes the member's data, beside what it has.</summary>
     /// <param name="raiseBy">So many revisions are left out, so that clients that watched before see them only grow; 0: none.</param>
-    /// <param name="isSealed">False for a member's own database, which has no checksum at its end.</param>
+    /// <param name="isSealed">False where etcd would not find its checksum at the end, as in a member's own database.</param>
     public Task MakeAsync(RestoreTool tool, long raiseBy, bool isSealed, CancellationToken cancellationToken)
     {
         string[] words =

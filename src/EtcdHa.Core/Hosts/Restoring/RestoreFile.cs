@@ -25,12 +25,20 @@ internal sealed record RestoreFile(long Length, string Sha256, Func<long, int, C
     /// <summary>A file of a host, which nothing writes to any more.</summary>
     public static async Task<RestoreFile> OfAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
-        string file = PosixShell.Quote(path);
-        string script = $"stat -L -c %s -- {file}; sha256sum < {file}\n";
+        RestoreFile file = await WithoutSumAsync(session, path, cancellationToken);
+        string script = $"sha256sum < {PosixShell.Quote(path)}\n";
         RemoteOutput answer = await session.RunAsync("read the member's data", script, HashTime, cancellationToken, repeatable: true);
-        return answer.ThrowIfFailed().Text.Split('\n') is [var size, { Length: > 64 } sum, ..]
-            && long.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out long length)
-            ? new(length, sum[..64], ReadAsync)
+        return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? file with { Sha256 = sum[..64] } : throw answer.Answer.Unreadable();
+    }
+
+    /// <summary>A file of a host of which only pieces are wanted; <see cref="Sha256"/> is empty.</summary>
+    public static async Task<RestoreFile> WithoutSumAsync(HostSession session, string path, CancellationToken cancellationToken)
+    {
+        string file = PosixShell.Quote(path);
+        string script = $"stat -L -c %s -- {file}\n";
+        RemoteOutput answer = await session.RunAsync("read the member's data", script, PieceTime, cancellationToken, repeatable: true);
+        return long.TryParse(answer.ThrowIfFailed().Text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out long length)
+            ? new(length, "", ReadAsync)
             : throw answer.Answer.Unreadable();
 
         async Task<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken token)

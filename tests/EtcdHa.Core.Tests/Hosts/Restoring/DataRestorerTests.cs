@@ -41,10 +41,10 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Folder + "/backup.db", "precious");
 
-        await On(host).MarkAsync("source", Token);
+        await On(host).MarkAsync("source", new(7, 900), Token);
 
         Assert.Equal("precious", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "restore.2*")) + "/backup.db", Token));
-        Assert.Equal("new|source\n", host.Read(Folder + "/mark"));
+        Assert.Equal("new|source|7|900\n", host.Read(Folder + "/mark"));
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class DataRestorerTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         DataRestorer restorer = On(host);
-        await restorer.MarkAsync("infra0", Token);
+        await restorer.MarkAsync("infra0", new(7, 900), Token);
         await restorer.KeepOnlyOfAsync(Of("then"), Token);
         host.Write(Folder + "/snapshot.db", "then");
         host.Write(Folder + "/data/member/snap/db", "made of it");
@@ -69,7 +69,8 @@ public sealed class DataRestorerTests
         async Task<(bool, bool)> LeftAsync()
         {
             RestoreMark? mark = await host.Session.AskAsync(RestoreMark.Query(Topology), Token);
-            return (mark!.HasFile, mark.IsReady);
+            Assert.Equal(new(7, 900), mark!.Revisions);
+            return (mark.HasFile, mark.IsReady);
         }
     }
 
@@ -79,7 +80,7 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/var/lib/etcd/member/snap/db", "new");
         DataRestorer restorer = On(host);
-        await restorer.MarkAsync("source", Token);
+        await restorer.MarkAsync("source", new(7, 900), Token);
         await restorer.EndAsync(Token);
 
         await restorer.MarkStartedAsync(Token);
