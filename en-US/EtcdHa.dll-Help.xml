@@ -7872,7 +7872,7 @@
     </command:details>
     <maml:description>
       <maml:para>A host that only needs its power or its kubelet back loses nothing, and comes before all else; then what the members still have on their hosts, and the snapshots of -SnapshotPath. Command has what to run; members that Stop-EtcdMember stopped need Start-EtcdMember instead. Nothing is changed.</maml:para>
-      <maml:para>A member that runs without a quorum tells the revision it has. Of one that does not run only the time of its last write is known.</maml:para>
+      <maml:para>Revision, Raft index and term are read from each database, whether or not its etcd runs, and the newest comes first. A snapshot of members at other addresses comes last, as no way.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -20981,8 +20981,8 @@
     </command:details>
     <maml:description>
       <maml:para>The last way, as it loses what was written after the snapshot. It is refused while the cluster serves, while enough members have their data to serve again once started, and while a host that is not named with -LostMember cannot be reached: what is still alive must never meet what is restored. Get-EtcdRecoveryOption shows the ways, best first.</maml:para>
-      <maml:para>The snapshot is proven before anything is touched. Every host gets its new data beside the old, made by etcd's own restore of the member's image; only when all have it, what is left of the old cluster is ended, the old data moved aside on every host, and all members are started together with a token of their own. At the end all have the same data, no alarm is on, and each takes a write.</maml:para>
-      <maml:para>Revisions go on a thousand million higher, so that clients which watched before see them only grow. Afterwards the API servers, controller managers, schedulers and the kubelets of all nodes must be restarted: they remember what is no more.</maml:para>
+      <maml:para>The snapshot is proven before anything is touched. Every host gets its new data beside the old, made by etcd's own restore of the member's image; only when all have it, what is left of the old cluster is ended, the old data moved aside on every host, and all members are started together with a token of their own. At the end the cluster lists just them, all have the same data, no alarm is on, and each takes a write. The data of -FromMember is checked on this machine once its etcd has ended, and takes room in the staging folder meanwhile.</maml:para>
+      <maml:para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only grow, also when a snapshot is restored a second time. Afterwards the API servers, controller managers, schedulers and the kubelets of all nodes must be restarted: they remember what is no more.</maml:para>
       <maml:para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</maml:para>
     </maml:description>
     <command:syntax>
