@@ -106,11 +106,21 @@ internal sealed class ClusterWatch(
             && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
         {
             EtcdEndpointHealth listed = await health.CheckAsync(topology, entry, cancellationToken);
+            listed = listed.MemberId is { } id && id != entry.Id && listed.ClusterId == clusterId ? Misled(listed) : listed;
             row = row is null || listed.MemberId is not null ? listed : row;
         }
 
         return Of(member, entry, row ?? Unasked(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
+
+    // Members may advertise one URL, such as a balancer's: another's answer says nothing of the one that was asked for.
+    private static EtcdEndpointHealth Misled(EtcdEndpointHealth row) => new()
+    {
+        Endpoint = row.Endpoint,
+        Healthy = false,
+        Took = row.Took,
+        Error = $"another member, {row.MemberId}, answers at its URL",
+    };
 
     private static EtcdEndpointHealth Unasked(EtcdClusterMember entry) => new()
     {

@@ -14,8 +14,14 @@ internal sealed record FakeHealth : IClusterHealth
     /// <summary>Whether a member's endpoint answers at all.</summary>
     public Func<EtcdMember, bool> Answers { get; init; } = _ => true;
 
+    /// <summary>What an endpoint says in the place of its member's own answer.</summary>
+    public Func<EtcdEndpointHealth, EtcdEndpointHealth> Says { get; init; } = row => row;
+
     /// <summary>Who leads when a member is asked to; null: it does not take the leadership in time.</summary>
     public Func<string, string?> Moves { get; init; } = to => to;
+
+    /// <summary>What answers at a client URL of the cluster's own list; null: nothing.</summary>
+    public EtcdEndpointHealth? Listed { get; init; }
 
     /// <summary>The alarms that are raised when they are asked for.</summary>
     public Func<string[]> Alarms { get; init; } = () => [];
@@ -50,11 +56,12 @@ internal sealed record FakeHealth : IClusterHealth
     {
         int question = Questions++;
         return Task.FromResult<IReadOnlyList<EtcdEndpointHealth>>([.. topology.Members.Select((m, i) => Row(topology, m, i, IsHealthy(question, m)))
-            .Select(row => Answers(row.Member!) ? row : Silent(row))]);
+            .Select(row => Answers(row.Member!) ? Says(row) : Silent(row))]);
     }
 
     public Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken)
-        => Task.FromResult(new EtcdEndpointHealth { Endpoint = listed.ClientUrls[0], Healthy = false, Took = default, Error = "connection timed out" });
+        => Task.FromResult(Listed
+            ?? new EtcdEndpointHealth { Endpoint = listed.ClientUrls[0], Healthy = false, Took = default, Error = "connection timed out" });
 
     public Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
         => Task.FromResult<IReadOnlyList<EtcdClusterMember>?>(
