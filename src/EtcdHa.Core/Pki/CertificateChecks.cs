@@ -6,6 +6,8 @@ namespace EtcdHa.Core.Pki;
 
 /// <summary>Judges certificates more strictly than kubeadm, which reuses a file without looking at its key and its SANs, and a CA without
 /// looking whether it is one.</summary>
+/// <remarks>Each row of a leaf's and a CA's findings names the function of Go's crypto/x509 (1.24) by which etcd refuses the same, or is
+/// "ours". Path lengths have no row: the CA signs the leaves itself, and <c>isValid</c> counts only what stands between.</remarks>
 internal static class CertificateChecks
 {
     /// <summary>Everything that is wrong with a leaf certificate, in words; empty when it is right.</summary>
@@ -28,14 +30,15 @@ internal static class CertificateChecks
 
         string?[] findings =
         [
-            WrongTime(certificate, now),
-            certificate.Extensions.IsAuthority ? "it is a certificate authority, not a leaf" : null,
-            WhyNotSignedBy(certificate, authorityPem),
-            WrongKey(certificate, key),
-            WrongAlgorithm(certificate, expected),
-            UnknownToEtcd(certificate.Extensions),
+            WrongTime(certificate, now), // isValid: Expired
+            certificate.Extensions.IsAuthority ? "it is a certificate authority, not a leaf" : null, // ours
+            WhyNotSignedBy(certificate, authorityPem), // CheckSignatureFrom, checkSignature; checkNameConstraints
+            WrongKey(certificate, key), // X509KeyPair, of crypto/tls
+            WrongAlgorithm(certificate, expected), // parsePublicKey for curves; the rest is ours
+            UnknownToEtcd(certificate.Extensions), // processExtensions; isValid: UnhandledCriticalExtension
+            // ours
             certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
-            .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
+            .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false), // VerifyHostname; checkChainForKeyUsage
         ];
         return [.. findings.OfType<string>()];
     }
@@ -85,20 +88,27 @@ internal static class CertificateChecks
             || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
         CertificateFinding?[] findings =
         [
+            // CheckSignatureFrom: ConstraintViolationError
             !extensions.IsAuthority ? new("CertificateNotCA", "it is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
                     ? new("CertificateNotCA", "its key usage does not allow it to sign certificates")
                 : null,
+            // checkChainForKeyUsage
             allowsUse ? null : new("CertificateNotCA", "its extended key usage does not allow serverAuth and clientAuth"),
+            // processExtensions; isValid: UnhandledCriticalExtension
             UnknownToEtcd(extensions) is { } unknown ? new("CertificateNotCA", unknown) : null,
+            // ParseCertificate, as etcd's tlsutil.NewCertPool calls it
             .. CertificateDocument.ReadAll(certificatePem).Select(UnreadableBeside),
+            // parsePublicKey for curves; the rest is ours
             certificate.IsForeign || certificate.IsWeak
                 ? new("KeyAlgorithmUnsupported", $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
+            // ours: etcd never reads a CA's key
             key is null ? null
                 : key.Problem is { } unreadable ? new("CertificateKeyUnreadable", unreadable)
                 : certificate.IsForeign || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : new("CertificateKeyMismatch", "the key belongs to another certificate"),
+            // isValid: Expired
             WrongTime(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? "CertificateExpired" : "CertificateNotYetValid", time)
                 : null,
@@ -139,7 +149,7 @@ internal static class CertificateChecks
     private static string? UnknownToEtcd(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
         : $"etcd does not take its critical extension {string.Join(", ", extensions.UnknownCritical)}";
 
-    // Go gives up a whole file for one certificate that it cannot read.
+    // etcd gives up a whole file for one certificate that it cannot read.
     private static CertificateFinding? UnreadableBeside(CertificateDocument? certificate, int index)
         => index == 0 || certificate is { UnknownCurve: null } ? null
             : new("CertificateUnreadable", $"etcd cannot read the file's certificate {index + 1}, which "
