@@ -58,6 +58,36 @@ public sealed class KubeletLookTests : IDisposable
         Assert.DoesNotContain("username", Answer(host), StringComparison.Ordinal);
     }
 
+    /// <summary>What Debian's containerds dumped with a folder of golden/containerd as their /etc/containerd.</summary>
+    [Theory]
+    [InlineData("dotted", "1.7.24", "systemd", "registry.example/pause:3.9")]
+    [InlineData("imports", "1.7.24", "systemd", "registry.example/pause:3.9")]
+    [InlineData("imports-replace", "1.7.24", "cgroupfs", "registry.example/pause:3.9")] // An import replaces a plugin's whole section;
+    [InlineData("imports-replace", "2.1.9", "systemd", "registry.example/pause:3.9")] // this one merges them.
+    [InlineData("B35", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
+    [InlineData("B36", "1.7.24", null, "registry.k8s.io/pause:3.8")]
+    [InlineData("B36", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
+    public async Task B35_B36_Where_the_file_misleads_containerd_is_the_judge(string folder, string version, string? driver, string image)
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", Golden.Text($"containerd/{folder}/config.toml"));
+        FoundRuntime dumped = await WithDumpAsync($"cat {Golden.PathOf($"containerd/{folder}/{version}.toml")}");
+
+        Assert.Equal((driver, image), (dumped.ServesCri ? dumped.CgroupDriver : null, dumped.SandboxImage));
+
+        // Our own reading, for hosts that give no dump, knows neither imports nor the default image.
+        if (!folder.StartsWith("imports", StringComparison.Ordinal))
+        {
+            Assert.Equal(dumped, await WithDumpAsync("false") with { SandboxImage = image });
+        }
+
+        async Task<FoundRuntime> WithDumpAsync(string dump)
+        {
+            host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || {dump}");
+            return Assert.Single(await LookAsync(host));
+        }
+    }
+
     [Fact]
     public async Task A_password_in_the_line_of_a_setting_stays()
     {

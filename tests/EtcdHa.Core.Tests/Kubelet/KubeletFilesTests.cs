@@ -76,7 +76,7 @@ public sealed class KubeletFilesTests
     }
 
     [Fact]
-    public void B33_Further_fields_stand_behind_the_pages_in_the_order_of_their_names_and_within_its_own()
+    public void B33_B39_Further_fields_stand_behind_the_pages_in_the_order_of_their_names_and_within_its_own()
     {
         const string Setting = """
             {"volumePluginDir":"/var/lib/kubelet/volumeplugins","failCgroupV1":false,"resolvConf":"","maxPods":20,"cpuCFSQuotaPeriod":"10ms",
