@@ -42,6 +42,20 @@ public sealed class PlanRunnerClusterTests
     }
 
     [Fact]
+    public async Task A10_An_old_etcd_that_the_kubelet_never_restarts_stops_the_run_however_healthy_it_is()
+    {
+        await using TestCluster cluster = await RunningAsync(hasKubelets: false);
+        string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
+
+        EtcdRun run = await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
+        Assert.Equal(("infra1", "EtcdNotBack"), (member.Name, Assert.IsType<EtcdTimeoutException>(error).ErrorId));
+        Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
+    }
+
+    [Fact]
     public async Task A_member_that_does_not_serve_goes_first_and_no_other_is_touched_until_it_does()
     {
         await using TestCluster cluster = await RunningAsync();
@@ -153,12 +167,16 @@ public sealed class PlanRunnerClusterTests
 
     private static void Fail(TestHost host) => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
 
-    private async Task<TestCluster> RunningAsync(int members = 3)
+    private async Task<TestCluster> RunningAsync(int members = 3, bool hasKubelets = true)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
         cluster.Topology.Members.ToList().ForEach(m => cluster.StartEtcd(m.Name));
-        cluster.StartKubelets(_placed);
+        if (hasKubelets)
+        {
+            cluster.StartKubelets(_placed);
+        }
+
         return cluster;
     }
 

@@ -27,6 +27,25 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(own, Hosts[0].Root($"cat {Manifest}") + "\n");
     }
 
+    // On demand: each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
+    [LabFact(Explicit = true)]
+    public async Task A_rolling_change_waits_for_kubelets_that_are_as_slow_as_in_life_and_no_write_fails()
+    {
+        const string Install = "Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging";
+        Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] });
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        using (new PlantedFault(() => Run<EtcdStaticPod>($"$topology | {Install}", Patience)))
+        using (Faults.KubeletAsInLife(Hosts[0]))
+        using (Faults.KubeletAsInLife(Hosts[1]))
+        using (Faults.KubeletAsInLife(Hosts[2]))
+        {
+            Run<EtcdStaticPod>($"$changed | {Install}", Patience);
+
+            RequireUp(watch);
+            Assert.All(Hosts, host => Assert.Contains("=4294967296", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+        }
+    }
+
     [LabFact]
     public async Task A_member_that_runs_is_not_made_another_one_by_its_topology()
     {
@@ -49,7 +68,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         Assert.Equal(before, Hosts.Select(h => h.Processes()));
-        Assert.True(watch.Seen() is { MinHealthy: 3, FailedWrites: 0 }, watch.Seen().ToString());
+        RequireUndisturbed(watch);
     }
 
     [LabFact]
@@ -72,8 +91,13 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         string[] others = [Hosts[0].Processes(), Hosts[1].Processes()];
         using (Hosts[2].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
-            RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeoutSec 3", "QuorumNotKept");
-            RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
+            await using (ClusterWatch two = await ClusterWatch.StartAsync([Hosts[0], Hosts[1]], Cluster.Staging))
+            {
+                RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeoutSec 3", "QuorumNotKept");
+                RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
+                RequireUp(two);
+            }
+
             Assert.Equal([false], Run<bool>("$topology | Test-EtcdQuorum -Member infra0 -StagingPath $staging -Quiet"));
 
             // Unless that is wanted, which the hosts remember.
@@ -83,13 +107,14 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         RequireHealthy();
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.StoppedKubelet(Hosts[0]))
         {
             RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeoutSec 3", "QuorumNotKept");
         }
 
         Assert.Equal(others[1], Hosts[1].Processes());
-        await Task.CompletedTask;
+        RequireUndisturbed(watch);
     }
 
     [LabFact]
@@ -111,13 +136,15 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault44_Beside_a_second_etcd_nobody_can_say_which_one_would_end()
+    public async Task Fault44_Beside_a_second_etcd_nobody_can_say_which_one_would_end()
     {
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
         {
             ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 3", "QuorumNotKept");
             Assert.Contains("2 etcds run on the host", refused.ToString(), StringComparison.Ordinal);
             Assert.Contains("second (process ", refused.ToString(), StringComparison.Ordinal);
+            RequireUndisturbed(watch);
         }
     }
 
@@ -140,10 +167,12 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
         try
         {
+            await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             EtcdQuorum seen = Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single();
             Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
             RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 3", "QuorumNotKept");
             RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
+            RequireUndisturbed(watch);
         }
         finally
         {
@@ -221,6 +250,9 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         WatchReport seen = watch.Seen();
         Assert.True(seen is { MinHealthy: >= 2, MinProcesses: >= 2, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
+
+    private static void RequireUndisturbed(ClusterWatch watch)
+        => Assert.True(watch.Seen() is { MinHealthy: 3, FailedWrites: 0 }, watch.Seen().ToString());
 
     private ErrorRecord RequireRefused(string command, string errorId)
     {
