@@ -27,6 +27,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
+    /// <summary>The hosts' journals will say that the run, whoever began it, did not come to its end.</summary>
+    public void Fail() => _run?.HasFailed = true;
+
     /// <exception cref="EtcdSshException">The host cannot be reached, its key is refused, or it refuses the login.</exception>
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ public enum EtcdRunState
     /// <summary>It ended, and every step it began succeeded.</summary>
     Completed,
 
-    /// <summary>It ended after a step that failed.</summary>
+    /// <summary>It ended after a step that failed, or between steps before its work was done.</summary>
     Failed,
 
     /// <summary>It was stopped in a step, as by Ctrl+C, and ended in good order.</summary>

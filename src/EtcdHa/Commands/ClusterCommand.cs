@@ -32,15 +32,7 @@ public abstract class ClusterCommand : SshCommand
             {
                 await using var work = new ClusterWork(
                     topology, chosen, staging, ThrottleLimit, Activity, pipeline, connector, Targets);
-                try
-                {
-                    await RunAsync(work, cancellationToken);
-                }
-                catch
-                {
-                    work.Fail();
-                    throw;
-                }
+                await work.FinishAsync(RunAsync(work, cancellationToken));
             }
             catch (EtcdHaException e) when (clusters.Length > 1)
             {

@@ -31,7 +31,6 @@ internal sealed class ClusterWork(
 
     private readonly Dictionary<string, HostProgress.Child> _progress = [];
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
-    private HostRun? _run;
 
     public EtcdTopology Topology => topology;
     public IReadOnlyList<EtcdMember> Members => members;
@@ -53,13 +52,24 @@ internal sealed class ClusterWork(
         Progress = Report,
         HostFailed = (member, error) =>
         {
-            Fail();
+            Hosts.Fail();
             pipeline.WriteError(ErrorRecords.From(error, member, member.Name));
         },
     };
 
-    /// <summary>The hosts' journals say that the run did not come to its end.</summary>
-    public void Fail() => _run?.HasFailed = true;
+    /// <summary>Waits for the work. After an error or Ctrl+C the hosts' journals say that it did not come to its end.</summary>
+    public async Task FinishAsync(Task work)
+    {
+        try
+        {
+            await work;
+        }
+        catch
+        {
+            Hosts.Fail();
+            throw;
+        }
+    }
 
     /// <summary>Refuses to work on some members only.</summary>
     /// <param name="command">The cmdlet that can do no less.</param>
@@ -125,7 +135,7 @@ internal sealed class ClusterWork(
         new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
 
     /// <summary>The hosts may be changed from now on.</summary>
-    public void Begin(RunIdentity identity) => Hosts.Begin(_run = RunOf(identity.On(topology)));
+    public void Begin(RunIdentity identity) => Hosts.Begin(RunOf(identity.On(topology)));
 
     /// <summary>The door to the cluster's etcds. The hosts may be changed from now on.</summary>
     /// <param name="health">Talks to the members.</param>

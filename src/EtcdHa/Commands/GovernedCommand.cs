@@ -49,7 +49,7 @@ public abstract class GovernedCommand : HostCommand
             {
                 await using var cluster = new ClusterWork(
                     topology, chosen, staging, ThrottleLimit, Activity, pipeline, Connector(pipeline), Targets);
-                await RollAsync(cluster, cancellationToken);
+                await cluster.FinishAsync(RollAsync(cluster, cancellationToken));
             });
         }
     }

@@ -42,7 +42,16 @@ public abstract class HostCommand : SshCommand
                 HostRun? run = Effect is null ? null : new HostRun(ThisRun.On(work.Topology), output.Log);
                 await using HostSession session = await HostSession.OpenAsync(
                     connector, target, run, token, output.Log);
-                await RunAsync(work, session, output, token);
+                try
+                {
+                    await RunAsync(work, session, output, token);
+                }
+                catch
+                {
+                    run?.HasFailed = true;
+                    throw;
+                }
+
                 await session.EndEarlierRunAsync(token);
                 Interlocked.Increment(ref succeeded);
             },

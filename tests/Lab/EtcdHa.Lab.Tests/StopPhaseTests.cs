@@ -68,6 +68,21 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
+    public void A_run_that_was_stopped_is_not_completed_for_the_hosts_that_had_no_step_under_way()
+    {
+        using IDisposable damaged = Damage();
+        using IDisposable slow = Slow("sync", "*.etcdha.*", 69);
+
+        Stop("$topology | Install-EtcdCluster -SkipHostCheck -Force -StagingPath $staging", () => Wait("sleep 69"));
+
+        RequireGone("^sleep 69");
+        EtcdRunJournal run = Run<EtcdRunJournal>("$topology | Get-EtcdRun -Member infra0 -StagingPath $staging")
+            .First(r => r.Member is not null);
+        Assert.Equal("Install-EtcdCluster", run.Command);
+        Assert.NotEqual(EtcdRunState.Completed, run.State);
+    }
+
+    [LabFact]
     public void While_the_upload_stands_still()
     {
         using IDisposable damaged = Damage();
