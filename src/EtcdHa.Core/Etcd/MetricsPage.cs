@@ -49,7 +49,8 @@ internal sealed class MetricsPage
             .Select(key => key[start.Length..key.IndexOf('"', start.Length)]).Distinct();
     }
 
-    /// <summary>What 99 of 100 durations stayed below, in seconds, as Prometheus' histogram_quantile has it. Null: nothing was measured.</summary>
+    /// <summary>What 99 of 100 durations stayed below, in seconds, as Prometheus' histogram_quantile has it. Null: nothing was
+    /// measured.</summary>
     /// <param name="label">A label that comes first, <c>To="1234",</c>; empty: none.</param>
     public double? Percentile99(string histogram, string label = "")
     {

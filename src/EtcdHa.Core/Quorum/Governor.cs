@@ -185,7 +185,8 @@ internal sealed class Governor(
     /// <param name="refusal">Asked just before it is sent: why it must not be any more; null: it may.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>: etcd refuses it.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
-        MemberChange change, Disturbance step, CancellationToken cancellationToken, Func<ClusterView, EtcdClusterException?>? refusal = null)
+        MemberChange change, Disturbance step, CancellationToken cancellationToken,
+        Func<ClusterView, EtcdClusterException?>? refusal = null)
     {
         long start = clock.GetTimestamp();
         while (true)

@@ -45,7 +45,8 @@ internal static class ClusterMeasurement
         }));
     }
 
-    /// <summary>What a page says, with the limits of etcd's documentation: FAQ (disks), and the alerts of etcd's own monitoring mixin.</summary>
+    /// <summary>What a page says, with the limits of etcd's documentation: FAQ (disks), and the alerts of etcd's own monitoring
+    /// mixin.</summary>
     /// <param name="names">The members' names by their IDs.</param>
     public static IEnumerable<EtcdMeasurement> Rows(
         EtcdTopology topology, EtcdMember member, MetricsPage page, IReadOnlyDictionary<string, string> names)
@@ -57,7 +58,8 @@ internal static class ClusterMeasurement
             (EtcdMetric.LogSync, page.Percentile99("etcd_disk_wal_fsync_duration_seconds"), 0.01, "s", ""),
             (EtcdMetric.DatabaseCommit, page.Percentile99("etcd_disk_backend_commit_duration_seconds"), 0.025, "s", ""),
             .. page.Labels(RoundTrip + "_bucket", "To").Select(id => (
-                EtcdMetric.PeerRoundTrip, page.Percentile99(RoundTrip, $"To=\"{id}\","), (double?)0.15, "s", names.GetValueOrDefault(id, id))),
+                EtcdMetric.PeerRoundTrip, page.Percentile99(RoundTrip, $"To=\"{id}\","), (double?)0.15, "s",
+                names.GetValueOrDefault(id, id))),
             (EtcdMetric.LeaderChanges, InQuarter("etcd_server_leader_changes_seen_total"), 4, "in 15 min", ""),
             (EtcdMetric.ProposalsFailed, InQuarter("etcd_server_proposals_failed_total"), 5, "in 15 min", ""),
             (EtcdMetric.ProposalsPending, page.Gauge("etcd_server_proposals_pending"), null, "", ""),
@@ -96,7 +98,8 @@ internal static class ClusterMeasurement
             string text = await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(cancellationToken);
             return new MetricsPage(text, answer.Headers.Date ?? DateTimeOffset.UtcNow, earlier);
         }
-        catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException
+            && !cancellationToken.IsCancellationRequested)
         {
             throw new EtcdClusterException(e, "EtcdMetricsUnread", member.Name, url, e.GetBaseException().Message) { Subject = member };
         }

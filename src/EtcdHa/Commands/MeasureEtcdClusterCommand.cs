@@ -6,10 +6,10 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>They are read through each host's SSH connection: etcd tells them on the host only (http://127.0.0.1:2381/metrics). Nothing is
 /// changed.</para>
-/// <para>Limits of etcd's FAQ, in 99 of 100 cases: an entry of the log is on the disk within 10 ms (LogSync), a batch in the database within
-/// 25 ms (DatabaseCommit). What is slower makes leaders change; a faster disk of its own for etcd helps.</para>
-/// <para>Limits of the alerts that etcd's project maintains (contrib/mixin): 150 ms to another member and back (PeerRoundTrip), 4 changes of
-/// the leader and 5 failed writes in 15 minutes, 95 % of the quota (DatabaseSize; see Optimize-EtcdDatabase). For writes that wait, and
+/// <para>Limits of etcd's FAQ, in 99 of 100 cases: an entry of the log is on the disk within 10 ms (LogSync), a batch in the database
+/// within 25 ms (DatabaseCommit). What is slower makes leaders change; a faster disk of its own for etcd helps.</para>
+/// <para>Limits of the alerts that etcd's project maintains (contrib/mixin): 150 ms to another member and back (PeerRoundTrip), 4 changes
+/// of the leader and 5 failed writes in 15 minutes, 95 % of the quota (DatabaseSize; see Optimize-EtcdDatabase). For writes that wait, and
 /// requests that took too long, there is none: they should not grow.</para>
 /// <para>What is counted is counted since etcd's start, and shown as the average of 15 minutes. -IntervalSec measures anew.</para>
 /// </remarks>
