@@ -83,6 +83,7 @@ Describe 'Completion' {
         'Import-EtcdTopology ./etcd.yaml | Test-EtcdMemberFiles -Member '
         'Test-EtcdMemberFiles ./etcd.yaml -Member '
         'Test-EtcdMemberFiles -Member '
+        '$topology | Move-EtcdLeader -To '
     ) {
         Set-Variable topology $topology -Scope Global
         try { Get-Completion $_ | Should -Be 'infra0', 'infra1', 'infra2' }
@@ -93,6 +94,8 @@ Describe 'Completion' {
         @{ Line = 'New-EtcdTopology -ExtraArg quota'; Wanted = 'quota-backend-bytes=' }
         @{ Line = 'New-EtcdTopology -KubernetesVersion v1.33.1 -ImageTag '; Wanted = '3.5.21-0' }
         @{ Line = 'Install-EtcdImage -ContainerRuntimeEndpoint '; Wanted = 'unix:///run/containerd/containerd.sock' }
+        @{ Line = 'Test-EtcdClusterHealth ./etcd.yaml -From '; Wanted = '10.0.0.7' }
+        @{ Line = 'Get-EtcdSshHostKey -SshTarget 10.'; Wanted = '10.0.0.8' }
         @{ Line = 'New-EtcdTopology -KeyAlgorithm '; Wanted = 'EcdsaP256' }
         @{ Line = 'New-EtcdTopology -HostKeyPolicy '; Wanted = 'AcceptNew' }
     ) {

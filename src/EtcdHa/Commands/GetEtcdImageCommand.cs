@@ -61,7 +61,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     /// <summary>The host whose kubeadm is asked: [user@]host[:port], or what New-EtcdSshTarget makes.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByHost), ValidateNotNull]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget From { get; set; } = null!;
 

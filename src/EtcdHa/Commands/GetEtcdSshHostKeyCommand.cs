@@ -51,7 +51,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = OfTargets)]
     [ValidateNotNull]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[] SshTarget { get; set; } = [];
 

@@ -51,7 +51,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
     /// <summary>One host of the cluster: [user@]host[:port], or what New-EtcdSshTarget makes.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfHost), ValidateNotNull]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget SshTarget { get; set; } = null!;
 

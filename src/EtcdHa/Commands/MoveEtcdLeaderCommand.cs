@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 
@@ -19,6 +20,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
 {
     /// <summary>Name of the member that is to lead. Default: the one that is most up to date.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the most up to date")]
+    [ArgumentCompleter(typeof(MemberCompleter))]
     public string? To { get; set; }
 
     private protected override string Activity => "Moving the leadership";

@@ -54,7 +54,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("ComputerName")]
     [ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [ArgumentCompleter(typeof(MemberHostCompleter))]
     public string[] HostName { get; set; } = [];
 
     /// <summary>TCP port of sshd, 1 to 65535. Default: the topology's, else the SSH configuration's, else 22.</summary>

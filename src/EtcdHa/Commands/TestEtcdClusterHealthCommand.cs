@@ -92,7 +92,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     /// <summary>Reaches every client port through the SSH connection of this host, such as a control plane's: [user@]host[:port], a
     /// member's name, or what New-EtcdSshTarget makes. Settings left out are the topology's.</summary>
     [Parameter, ValidateNotNull]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [ArgumentCompleter(typeof(MemberHostCompleter))]
     public EtcdSshTarget? From { get; set; }
 
     /// <summary>As whom to ask: Healthcheck is the members' healthcheck-client, ApiServer the API servers' apiserver-etcd-client.</summary>

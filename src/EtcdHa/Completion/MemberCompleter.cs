@@ -13,8 +13,10 @@ public sealed class MemberCompleter : ValueCompleter
     private const int MostFiles = 50;
 
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
-        => Topologies(bound["Topology"] ?? bound["Live"] ?? First(command))
-            .SelectMany(t => t.Members).Select(member => (member.Name, member.Address));
+        => Members(bound, command).Select(member => (member.Name, member.Address));
+
+    internal static IEnumerable<EtcdMember> Members(IDictionary bound, CommandAst command)
+        => Topologies(bound["Topology"] ?? bound["Live"] ?? First(command)).SelectMany(t => t.Members);
 
     private static IEnumerable<EtcdTopology> Topologies(object? given) => given.Unwrapped() switch
     {

@@ -5,7 +5,7 @@ using EtcdHa.Core.Ssh.Config;
 namespace EtcdHa.Completion;
 
 /// <summary>Completes a host by the names that <c>~/.ssh/config</c> has.</summary>
-public sealed class SshHostCompleter : ValueCompleter
+public class SshHostCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
     {
