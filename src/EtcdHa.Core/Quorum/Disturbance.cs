@@ -12,6 +12,9 @@ internal sealed record Disturbance(EtcdQuorumStep Step, IReadOnlyList<EtcdMember
     /// <summary>The ID of a member that it is done to and that the topology does not have; null: none.</summary>
     public string? OtherId { get; init; }
 
+    /// <summary>The names of members whose data is not that of most; null: it was not compared.</summary>
+    public IReadOnlyList<string>? OddOnes { get; init; }
+
     /// <summary>False for the start or restart of the kubelet itself.</summary>
     public bool NeedsKubelet { get; init; } = true;
 

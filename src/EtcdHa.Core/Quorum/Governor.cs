@@ -351,6 +351,7 @@ internal sealed class Governor(
         while (true)
         {
             ClusterView view = await _watch.LookAsync(disturbance.Members, cancellationToken);
+            disturbance = await DataComparison.WithOddOnesAsync(disturbance, health, view, cancellationToken);
             EtcdQuorumDecision decision = QuorumRule.Decide(disturbance, view, hasMoved ? TimeSpan.Zero : settings.Steady);
             if (decision.IsAllowed)
             {

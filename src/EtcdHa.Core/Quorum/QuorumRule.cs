@@ -55,10 +55,10 @@ internal static class QuorumRule
             : !cluster.IsListKnown ? Wait(MembersUnknown, $"no member told who the members are ({why})", AskAgain)
             : disturbance.TakesAway && disturbance.Members.All(m => view.Find(m) is not { IsLearner: false })
                 ? Go(DoesNotVote, $"{disturbance.Names} does not vote in the cluster")
-            : view.IsCorrupt && disturbance.Step != EtcdQuorumStep.Remove && !IsStart(disturbance, view)
+            : view.IsCorrupt && !IsMendingRemoval(disturbance, view) && !IsStart(disturbance, view)
                 ? No(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
-                    "Compare-EtcdData tells which member it is, and Repair-EtcdMember brings it back: a restart now could leave the "
-                    + "corrupt copy in charge.")
+                    "Compare-EtcdData tells which member it is, and Repair-EtcdMember brings it back: without a good member the "
+                    + "corrupt copy could be left in charge. Where all have the same data: Clear-EtcdAlarm.")
             : isTooFew && cluster.Serving >= cluster.Voters
                 ? No(TooFewOthers, $"{numbers}", "Where that outage is wanted, such as with a single member, give -AllowQuorumLoss.")
             : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", AskAgain)
@@ -75,6 +75,11 @@ internal static class QuorumRule
 
     private static bool IsStart(Disturbance disturbance, ClusterView view) => disturbance.Step == EtcdQuorumStep.Restart
         && disturbance.In(view).All(m => m.Service == EtcdMemberService.NotServing);
+
+    // The good ones that can be asked are what tells which copy is the corrupt one.
+    private static bool IsMendingRemoval(Disturbance disturbance, ClusterView view) => disturbance.Step == EtcdQuorumStep.Remove
+        && disturbance.In(view).Where(m => m is { Service: EtcdMemberService.Serving, Member: not null })
+            .All(m => disturbance.OddOnes?.Contains(m.Name) == true);
 
     private static Judgement Go(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Go, reason, text, "");
 

@@ -7,7 +7,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Removes a member from a running cluster for good, and takes it off its host.</summary>
 /// <remarks>
-/// <para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve.
+/// <para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve,
+/// and under the alarm Corrupt for a member that serves the data which most have.
 /// On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved
 /// aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</para>
 /// <para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</para>

@@ -49,6 +49,7 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
         Disturbance[] asked = Step == EtcdQuorumStep.Add ? [new(Step, [])]
             : Member is null ? [.. cluster.Members.Select(m => new Disturbance(Step, m))]
             : [new(Step, cluster.Members)];
+        asked = await Task.WhenAll(asked.Select(d => DataComparison.WithOddOnesAsync(d, health, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. asked.Select(d => QuorumRule.Decide(d, view, TimeSpan.Zero))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);

@@ -127,6 +127,10 @@ public sealed class QuorumRuleTests
 
         // One that does not run is started: that takes nothing away.
         Assert.Equal((Go, OthersServe), Verdict(View("NSS") with { IsCorrupt = true }));
+
+        // One that serves is removed only once its data is known to be odd.
+        Assert.Equal(DataCorrupt, Decide(view with { IsCorrupt = true }, Remove).Reason);
+        Assert.Equal(OthersServe, Decide(View("NSS") with { IsCorrupt = true }, Remove).Reason);
     }
 
     [Fact]

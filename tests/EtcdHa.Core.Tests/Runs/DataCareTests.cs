@@ -117,6 +117,15 @@ public sealed class DataCareTests
             Assert.Equal("EtcdDataDiffers", refused.ErrorId);
             Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);
             Assert.NotEmpty(await ListAsync(health, governor));
+
+            // Without a good one it would be one hash against another.
+            ClusterView view = await governor.LookAsync([], Token);
+            refused = await Assert.ThrowsAsync<EtcdClusterException>(() => RemoveAsync(topology.Members[2]));
+            Assert.Equal(EtcdQuorumReason.DataCorrupt, Assert.IsType<EtcdQuorumDecision>(refused.Subject).Reason);
+            Assert.Equal(2, (await RemoveAsync(topology.Members[1])).Quorum.Voters);
+
+            Task<ClusterView> RemoveAsync(EtcdMember member)
+                => governor.ChangeMembersAsync(new MemberRemoved(view.Find(member)!.Id!), new Disturbance(EtcdQuorumStep.Remove, member), Token);
         });
     }
 

@@ -1,7 +1,6 @@
 using EtcdHa.Core.Etcd;
-using EtcdHa.Core.Quorum;
 
-namespace EtcdHa.Core.Runs;
+namespace EtcdHa.Core.Quorum;
 
 /// <summary>Whether members hold the same data: their hashes of one revision. They say something only where all have compacted as
 /// far.</summary>
@@ -52,6 +51,22 @@ internal static class DataComparison
         {
             warn($"{e.Message} Compare it with Compare-EtcdData.");
         }
+    }
+
+    /// <summary>The disturbance with what <see cref="QuorumRule"/> must know of the data: for a removal under the alarm CORRUPT, whose
+    /// is odd.</summary>
+    public static async Task<Disturbance> WithOddOnesAsync(
+        Disturbance disturbance, IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    {
+        if (!view.IsCorrupt || disturbance is not { Step: EtcdQuorumStep.Remove, OddOnes: null })
+        {
+            return disturbance;
+        }
+
+        // Where all have answered and no data is that of most, only the operator can choose.
+        IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
+        bool isTie = rows.All(r => r.State == EtcdDataState.Undecided);
+        return disturbance with { OddOnes = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
     }
 
     // Most of all members: one that did not answer may be on either side.
