@@ -68,11 +68,16 @@ internal sealed class ClusterUpdate(ClusterView view, EtcdTopology wanted, strin
     public static string Versions(ClusterView view) => string.Join("; ", Running(view).GroupBy(m => m.Version).OrderBy(g => g.Key)
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
-    /// <summary>True when members are on their way to an older minor.</summary>
-    /// <param name="wasBegun">Whether that was begun at some time. etcd forgets it as soon as a member leads that has the older
-    /// version.</param>
-    public static bool IsDowngrade(ClusterView view, bool wasBegun)
-        => DowngradeMinor(view) is not null || (wasBegun && All(view).Select(v => v.Minor).Distinct().Count() > 1);
+    /// <summary>True when the way back leads to the newest version that a member has, once this update has begun.</summary>
+    /// <param name="wasBegun">As for <see cref="IsDowngrade"/>.</param>
+    public bool LeadsDown(bool wasBegun)
+        => LowersData || VersionOf(wanted) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(wanted) <= All(view).Max());
+
+    /// <summary>True when members are on their way to an older version.</summary>
+    /// <param name="wasBegun">Whether that was begun at some time. Of an older patch etcd knows nothing, and an older minor it forgets as
+    /// soon as a member leads that has it.</param>
+    private static bool IsDowngrade(ClusterView view, bool wasBegun)
+        => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
     /// <summary>The topology with the version that the members had which did not get another one yet; null when none is left.</summary>
     /// <param name="wasDowngradeBegun">As for <see cref="IsDowngrade"/>.</param>

@@ -36,8 +36,7 @@ internal sealed class StagingFolder
     public string AuthorityKeyPath => AuthorityPath(KubeadmCertificates.AuthorityName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
-    /// <summary>Whether members are on their way to an older minor of etcd: etcd itself forgets that before the last of them has
-    /// it.</summary>
+    /// <summary>Whether members are on their way to an older version of etcd: the cluster does not tell which they came from.</summary>
     public bool IsDowngrading
     {
         get => Files.Exists(DowngradePath);
@@ -45,7 +44,7 @@ internal sealed class StagingFolder
         {
             if (value)
             {
-                Files.WriteText(DowngradePath, "Members get an older minor of etcd.\n");
+                Files.WriteText(DowngradePath, "Members get an older version of etcd.\n");
             }
             else
             {

@@ -12,7 +12,7 @@ namespace EtcdHa.Commands;
 /// Update-EtcdCluster -Downgrade leads there.</para>
 /// <para>Such a downgrade it takes back, as long as one member still has the newer version: etcd cancels it, and the members that were
 /// brought back get that version again. etcd may forget a downgrade before its last member, and the staging folder does not: without that
-/// folder name the version with Update-EtcdCluster instead.</para>
+/// folder name the version with Update-EtcdCluster instead. The same holds on the way to an older patch.</para>
 /// </remarks>
 /// <example>
 /// <summary>Go back</summary>

@@ -80,7 +80,7 @@ public abstract class UpdateCommand : PlanCommand
 
         // For Undo-EtcdUpdate, as etcd forgets it.
         var staging = new StagingFolder(cluster.StagingPath);
-        staging.IsDowngrading = update.LowersData || ClusterUpdate.IsDowngrade(view, staging.IsDowngrading);
+        staging.IsDowngrading = update.LeadsDown(staging.IsDowngrading);
         if (update.EndsDowngrade)
         {
             await SetDowngradeAsync(cluster, health, null, cancellationToken);

@@ -102,6 +102,31 @@ public sealed class ClusterUpdateTests
         Assert.Null(ClusterUpdate.Before(View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.5.33"), wasBegun));
     }
 
+    // The third member is held, and what it runs is where the way back leads.
+    [Theory]
+    [InlineData("3.5.30", "3.5.16")]
+    [InlineData("3.5.16", "3.5.30")]
+    [InlineData("3.5.30", "3.5.16", "3.5.16")]
+    [InlineData("3.5.16", "3.5.30", "3.5.30")]
+    [InlineData("3.5.30", "3.5.16", "3.5.32")]
+    public void The_way_back_from_another_patch_leads_to_the_held_members(string held, params string[] patches)
+    {
+        ClusterView view = View(Topology with { ImageTag = held + "-0" }, held, held, held);
+        bool isDown = false;
+        foreach (string patch in patches)
+        {
+            EtcdTopology wanted = UpdateWay.Wanted(view.Quorum.Topology, patch, null);
+            isDown = new ClusterUpdate(view, wanted, "/staging").LeadsDown(isDown);
+            view = View(wanted, patch, patch, held);
+        }
+
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpdate.Before(view, isDown));
+        Assert.Equal(held + "-0", before.ImageTag);
+
+        // A way back that is interrupted does not turn round.
+        Assert.Equal(isDown, new ClusterUpdate(view, before, "/staging").LeadsDown(isDown));
+    }
+
     [Fact]
     public void The_last_member_on_the_way_to_the_patch_between_is_waited_for()
     {

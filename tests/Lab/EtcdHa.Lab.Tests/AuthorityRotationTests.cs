@@ -70,14 +70,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         }
 
         Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
-        EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
-        string[] hashes =
-        [
-            .. Etcdctl.Json(hosts[0], topology, $"https://{hosts[0].Address}:2379", "endpoint hashkv --cluster")
-                .Select(e => e.GetProperty("HashKV").GetProperty("hash").GetRawText()),
-        ];
-        Assert.Equal(members, hashes.Length);
-        Assert.Single(hashes.Distinct());
+        Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 

@@ -38,6 +38,28 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal(2, Directory.GetFiles(staging, "snapshot-*.db").Length);
     }
 
+    // On demand: a minute each.
+    [LabTheory(Explicit = true)]
+    [InlineData("3.5.16", "3.5.30")]
+    [InlineData("3.5.30", "3.5.16")]
+    public async Task Fault63_Another_patch_with_the_last_member_held_can_go_back_and_no_write_fails(string from, string to)
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, $"-KubernetesVersion v1.31.14 -ImageTag {from}-0", out string staging);
+        await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging))
+        {
+            Update(session, $"Update-EtcdCluster -EtcdVersion {to} -HoldLast");
+            Assert.Equal(new[] { from, to, to }.Order(), Versions(session));
+
+            Update(session, "Undo-EtcdUpdate");
+            Assert.Equal([from, from, from], Versions(session));
+            Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
+        }
+
+        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Undo-EtcdUpdate"));
+        Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
+    }
+
     // 40 s; what of it is not Fault63's needs no host.
     [LabFact(Explicit = true)]
     public async Task Fault61_A_patch_and_then_another_manifest_once_all_hosts_have_the_same_image_and_no_write_fails()

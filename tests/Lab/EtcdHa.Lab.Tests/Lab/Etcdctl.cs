@@ -39,6 +39,18 @@ internal static class Etcdctl
         }
     }
 
+    /// <summary>All members have one hash of their keys (HashKV). Nobody writes meanwhile.</summary>
+    public static void RequireSameData(LabHost host, EtcdTopology topology)
+    {
+        string[] hashes =
+        [
+            .. Json(host, topology, $"https://{host.Address}:2379", "endpoint hashkv --cluster")
+                .Select(e => e.GetProperty("HashKV").GetProperty("hash").GetRawText()),
+        ];
+        Assert.Equal(topology.Members.Count, hashes.Length);
+        Assert.Single(hashes.Distinct());
+    }
+
     /// <summary>As <see cref="Run"/>, for a command that answers with an array.</summary>
     /// <returns>The elements of its JSON answer.</returns>
     public static IReadOnlyList<JsonElement> Json(LabHost host, EtcdTopology topology, string endpoint, string command)
