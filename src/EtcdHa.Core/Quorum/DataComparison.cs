@@ -53,6 +53,13 @@ internal static class DataComparison
         }
     }
 
+    /// <summary>As <see cref="CheckAsync"/>, where all members run one version: those of different ones do not hash alike.</summary>
+    public static Task CheckOfOneVersionAsync(
+        IClusterHealth health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+        => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1
+            ? CheckAsync(health, view, warn, cancellationToken)
+            : Task.CompletedTask;
+
     /// <summary>The disturbance with what <see cref="QuorumRule"/> must know of the data: for a removal under the alarm CORRUPT, whose
     /// is odd.</summary>
     public static async Task<Disturbance> WithOddOnesAsync(

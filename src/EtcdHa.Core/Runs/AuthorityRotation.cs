@@ -26,12 +26,15 @@ internal sealed class AuthorityRotation(
     private readonly StagingFolder _folder = new(stagingPath);
     private readonly StagedRotation _rotation = new(new StagingFolder(stagingPath), settings.IsBack);
     private readonly HostFailures _failures = new(events);
-    private readonly HashSet<string> _late = [];
+    private readonly OldAuthorityKey _oldKey = new(topology);
     private readonly RotationFiles _files = new(
         topology, new StagingFolder(stagingPath), new StagedRotation(new StagingFolder(stagingPath), settings.IsBack),
         new OperationLog(events.Verbose, events.Warning));
 
     private bool _isOver;
+
+    /// <summary>Saves the data of a cluster that serves, before its rotation begins; null: nobody does.</summary>
+    public Func<CancellationToken, Task>? Save { get; init; }
 
     /// <summary>Takes passes, in order. A member that fails is told of and ends them; the next run goes on there.</summary>
     /// <returns>True when none failed.</returns>
@@ -116,6 +119,7 @@ internal sealed class AuthorityRotation(
         ("Restarting all members together", token => TrustAsync(EtcdAuthorityPass.Drop, token)),
         ("Waiting for the members", RequireGreenAsync),
         ("Bringing the new CA to the control plane", BringToClientsAsync),
+        ("Comparing the members' data", CompareDataAsync),
         ("Deleting the old CA's key", ForgetAsync),
     ];
 
@@ -134,6 +138,7 @@ internal sealed class AuthorityRotation(
             ("Dialling every member as a client of each CA", RequireTrustAsync),
             ("Bringing both CAs to the control plane", BringTrustAsync),
             ("Looking when the API servers started", RequireStartedAsync),
+            ("Keeping the old CA's key for the way back", KeepOldKeyAsync),
             ("Signing with the new CA", SignAsync),
             ("Renewing the members' certificates", RenewAsync),
             ("Renewing the API servers' client", BringToClientsAsync),
@@ -145,6 +150,7 @@ internal sealed class AuthorityRotation(
             ("Renewing the API servers' client", BringToClientsAsync),
             ("Letting the members trust the new CA alone", token => TrustAsync(pass, token)),
             ("Bringing the new CA to the control plane", BringToClientsAsync),
+            ("Comparing the members' data", CompareDataAsync),
             ("Deleting the old CA's key", ForgetAsync),
         ],
     };
@@ -171,6 +177,11 @@ internal sealed class AuthorityRotation(
         if (_failures.Count > 0)
         {
             return;
+        }
+
+        if (!_isOver && Save is not null)
+        {
+            await Save(cancellationToken);
         }
 
         EtcdTopology wanted = topology with { KeyAlgorithm = settings.KeyAlgorithm ?? topology.KeyAlgorithm };
@@ -277,32 +288,38 @@ internal sealed class AuthorityRotation(
             cancellationToken, areCutOff: _isOver);
     }
 
-    private Task RequireKeyAsync(CancellationToken cancellationToken)
+    // A key leaves its host only by the operator's hand.
+    private async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
-        if (_rotation.Begun == EtcdAuthorityPass.Trust)
+        if (_rotation.Begun != EtcdAuthorityPass.Trust)
         {
-            _rotation.RequireKey(topology);
+            return;
         }
 
-        return Task.CompletedTask;
-    }
-
-    // Who was left out of the first pass, or has dropped the CA that comes back, gets both now and must be restarted for them.
-    private async Task BringTrustAsync(CancellationToken cancellationToken)
-    {
-        if (_rotation.Begun == EtcdAuthorityPass.Trust)
+        if (settings.IsBack && !_rotation.HasOldKey)
         {
-            foreach (HostSession session in clients.Select(c => c.Session))
-            {
-                if (!await _files.HasComingAsync(session, RotationFiles.OfApiServer, cancellationToken))
+            await ForEachAsync(
+                async (_, session, token) =>
                 {
-                    _late.Add(session.HostName);
-                }
-            }
-
-            await BringToClientsAsync(cancellationToken);
+                    if (await _oldKey.IsKeptAsync(session, token))
+                    {
+                        events.Warning($"{session.HostName} has the old CA's key, which the way back needs, as {_oldKey.Path}.");
+                    }
+                },
+                cancellationToken);
         }
+
+        _rotation.RequireKey(topology);
     }
+
+    // Once the second pass is begun, the key that a host has may be the new one.
+    private Task KeepOldKeyAsync(CancellationToken cancellationToken) => _rotation is { Begun: EtcdAuthorityPass.Trust, HasOldKey: false }
+        ? ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken)
+        : Task.CompletedTask;
+
+    // Who was left out of the first pass gets both now and must be restarted for them.
+    private Task BringTrustAsync(CancellationToken cancellationToken)
+        => _rotation.Begun == EtcdAuthorityPass.Trust ? BringToClientsAsync(cancellationToken) : Task.CompletedTask;
 
     // Whoever runs with the CA that signs now has seen the first pass through.
     private async Task RequireTrustAsync(CancellationToken cancellationToken)
@@ -314,27 +331,24 @@ internal sealed class AuthorityRotation(
         }
     }
 
-    // Else it would turn away from members that serve certificates of the new CA. On the way back most trust both already, and whether one
-    // does cannot be told by its age.
+    // Else it would turn away from members that serve certificates of the CA that comes. The old one all trust until it is dropped.
     private async Task RequireStartedAsync(CancellationToken cancellationToken)
     {
+        if (_rotation.Begun != EtcdAuthorityPass.Trust || (settings.IsBack && !_rotation.WasOldDropped))
+        {
+            return;
+        }
+
         HostQuery<bool> isOlder = ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, RotationFiles.OfApiServer);
         foreach (HostSession session in clients.Select(c => c.Session))
         {
-            if (_rotation.Begun != EtcdAuthorityPass.Trust || !await session.AskAsync(isOlder, cancellationToken))
-            {
-                continue;
-            }
-
-            if (!settings.IsBack || _late.Contains(session.HostName))
+            if (await session.AskAsync(isOlder, cancellationToken))
             {
                 throw new EtcdHostException("ApiServerNotRestarted", session.HostName, RotationFiles.OfApiServer)
                 {
                     Subject = session.HostName,
                 };
             }
-
-            events.Warning($"{session.HostName}: if its API server does not trust the old CA any more, it must be restarted.");
         }
     }
 
@@ -403,10 +417,11 @@ internal sealed class AuthorityRotation(
     }
 
     // In the second pass whoever trusts the old CA alone turns away from the members, in the third they from whoever has its certificate.
-    // On the way back all have what they need until the new CA is dropped.
+    // On the way back all have what they need until the new CA is dropped, unless the old one was before.
     private async Task RequireKnownClientsAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
     {
-        if ((!settings.IsBack || pass == EtcdAuthorityPass.Drop) && await UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
+        bool mayCutOff = !settings.IsBack || pass == EtcdAuthorityPass.Drop || _rotation.WasOldDropped;
+        if (mayCutOff && await UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
         {
             throw new EtcdClusterException("ClientsUnknown", topology, string.Join(", ", unknown));
         }
@@ -425,10 +440,16 @@ internal sealed class AuthorityRotation(
     private Task<IReadOnlyList<MemberRenewal>> LookAsync(CancellationToken cancellationToken) => renewal.LookAsync(
         topology.Members, KubeadmCertificates.LeafNames, null, _failures.Events, cancellationToken, mustSign: false);
 
-    private Task ForgetAsync(CancellationToken cancellationToken)
+    private async Task CompareDataAsync(CancellationToken cancellationToken) => await DataComparison.CheckOfOneVersionAsync(
+        health, await governor.LookAsync([], cancellationToken), events.Warning, cancellationToken);
+
+    private async Task ForgetAsync(CancellationToken cancellationToken)
     {
-        _rotation.Forget();
-        return Task.CompletedTask;
+        await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
+        if (_failures.Count == 0)
+        {
+            _rotation.Forget();
+        }
     }
 
     // By member; what a process serves counts, too.

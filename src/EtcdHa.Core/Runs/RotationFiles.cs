@@ -42,10 +42,6 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return own.IsSupersetOf(Ids(await ReadAsync(session, path, cancellationToken)));
     }
 
-    /// <summary>Whether a host's file has the CA that is to remain.</summary>
-    public async Task<bool> HasComingAsync(HostSession session, string path, CancellationToken cancellationToken)
-        => Ids(await ReadAsync(session, path, cancellationToken)).Contains(Ids(rotation.ComingPem).First());
-
     /// <summary>Compares a member's host with the staging folder. The CA's key is where the operator wants it: it comes to no host that
     /// has none.</summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(

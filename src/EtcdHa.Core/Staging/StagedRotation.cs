@@ -11,6 +11,9 @@ namespace EtcdHa.Core.Staging;
 /// <param name="isBack">True: the new CA makes way for the old one again.</param>
 internal sealed class StagedRotation(StagingFolder folder, bool isBack = false)
 {
+    /// <summary>Extension of the file that tells of <see cref="WasOldDropped"/>.</summary>
+    public const string Dropped = ".dropped";
+
     private const string Old = "etcd/old-ca";
     private const string New = "etcd/new-ca";
 
@@ -50,6 +53,13 @@ internal sealed class StagedRotation(StagingFolder folder, bool isBack = false)
     /// <summary>True when the old CA has made way, and only what it left here was not deleted any more.</summary>
     public bool HasEnded => Begun is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.AuthorityCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
+
+    /// <summary>False when the old CA's key is elsewhere, or lost.</summary>
+    public bool HasOldKey => _files.Exists(folder.AuthorityPath(Old, ".key"));
+
+    /// <summary>True once the last pass was begun, also on the way back from it: a process may have started with the new CA alone, whatever
+    /// its files hold by now.</summary>
+    public bool WasOldDropped => _files.Exists(folder.AuthorityPath(Old, Dropped));
 
     /// <summary>Refuses a rotation whose CA could not sign.</summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>.</exception>
@@ -100,6 +110,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isBack = false)
         }
 
         Keep();
+        if (pass == EtcdAuthorityPass.Drop && !isBack)
+        {
+            _files.WriteText(folder.AuthorityPath(Old, Dropped), "Hosts were given the new CA alone.\n");
+        }
+
         string trusted = pass switch
         {
             EtcdAuthorityPass.Trust => LeavingPem + ComingPem,
@@ -120,7 +135,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isBack = false)
     {
         // Without the new CA's certificate no rotation is under way, and nothing takes a key from here any more. The old one's is last: it
         // tells that something is left to delete.
-        string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + ".crt"];
+        string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
             _files.Delete(folder.AuthorityPath(file, ""));

@@ -204,7 +204,8 @@ internal sealed class StagingFolder
         bool holdsAuthority = folder == Join(Path, CertificatesName);
         IEnumerable<string> files = CertificateFileNames().Prepend(ManifestName).Prepend(KubeadmConfigName)
             .Select(name => Join(folder, name));
-        string[] gone = [.. files.Concat(holdsAuthority ? AuthorityPaths(".crt", ".key") : []).SelectMany(Files.Delete)];
+        string[] gone =
+            [.. files.Concat(holdsAuthority ? AuthorityPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
         if (gone.Length > 0)
         {
             // Innermost first.

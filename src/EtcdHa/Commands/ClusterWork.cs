@@ -199,6 +199,22 @@ internal sealed class ClusterWork(
         pipeline.WriteVerbose($"{source}'s data is saved as {path}.");
     }
 
+    /// <summary>As <see cref="SaveAsync"/>, for a cmdlet that has -SkipSnapshot.</summary>
+    /// <param name="subject">What is to be changed afterwards.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
+    public async Task SaveFirstAsync(object subject, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
+    {
+        await using ClusterHealth health = Health(throughSsh: false);
+        try
+        {
+            await SaveAsync(health, without, cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            throw new EtcdClusterException(e, "EtcdNotSaved", subject, e.Message) { Subject = subject };
+        }
+    }
+
     /// <summary>Disturbs members one after the other; one that fails is an error of its own, and so is each that is not touched because of
     /// it.</summary>
     public Task RollAsync(

@@ -67,7 +67,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
                 if (!SkipSnapshot)
                 {
-                    await SaveAsync(work, member, cancellationToken);
+                    await work.SaveFirstAsync(member, [member], cancellationToken);
                 }
 
                 if (found?.Id is { } id)
@@ -85,20 +85,6 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
             }
 
             return await membership.JoinAsync(TimeSpan.FromSeconds(CatchUpTimeoutSec), cancellationToken);
-        }
-    }
-
-    // Until the member votes again, one more loss may cost the quorum.
-    private static async Task SaveAsync(ClusterWork cluster, EtcdMember member, CancellationToken cancellationToken)
-    {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
-        try
-        {
-            await cluster.SaveAsync(health, [member], cancellationToken);
-        }
-        catch (EtcdHaException e)
-        {
-            throw new EtcdClusterException(e, "EtcdNotSaved", member.Name, e.Message) { Subject = member };
         }
     }
 

@@ -72,7 +72,7 @@ public abstract class UpdateCommand : PlanCommand
             return;
         }
 
-        await RequireSameDataAsync(cluster, health, view, cancellationToken);
+        await DataComparison.CheckOfOneVersionAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
         if (!await update.PullAsync(cluster.Hosts, ContainerRuntimeEndpoint, ThrottleLimit, cluster.Events, cancellationToken))
         {
             return;
@@ -136,17 +136,8 @@ public abstract class UpdateCommand : PlanCommand
         }
 
         staging.IsDowngrading = false;
-        await RequireSameDataAsync(cluster, health, await LookAsync(cluster, health, cancellationToken), cancellationToken);
-    }
-
-    // Members of different versions do not hash alike.
-    private static async Task RequireSameDataAsync(
-        ClusterWork cluster, ClusterHealth health, ClusterView view, CancellationToken cancellationToken)
-    {
-        if (view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1)
-        {
-            await DataComparison.CheckAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
-        }
+        view = await LookAsync(cluster, health, cancellationToken);
+        await DataComparison.CheckOfOneVersionAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
     }
 
     // Under the hosts' locks, which end with it.

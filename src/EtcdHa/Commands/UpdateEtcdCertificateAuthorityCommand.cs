@@ -14,13 +14,17 @@ namespace EtcdHa.Commands;
 /// did what it should.</para>
 /// <para>How far a rotation is stands in the staging folder: interrupted or failed, the same command goes on with it, from any
 /// workstation that has the folder. Until the last pass has come to its end -Undo leads back to the old CA. In a cluster that is not right
-/// none is begun. Take a snapshot first.</para>
+/// none is begun. First a verified snapshot is saved in the staging folder; it holds every secret of the cluster. At the end all members
+/// must have the same data.</para>
+/// <para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the
+/// second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</para>
 /// <para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members
 /// together; API servers must be restarted afterwards.</para>
 /// <para>API servers on the hosts of -ControlPlane get what they need in each pass. They read the CA only when they start: before the
 /// second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a
 /// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both
-/// passes are refused until each is named with -KnownClient or -ControlPlane.</para>
+/// passes are refused until each is named with -KnownClient or -ControlPlane. Once the third pass was begun, all that holds for -Undo,
+/// too.</para>
 /// </remarks>
 /// <example>
 /// <summary>Replace the CA</summary>
@@ -54,6 +58,10 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     /// <summary>Algorithm of the new CA's key, such as ECDSA-P256. That of the other certificates is the topology's.</summary>
     [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "the topology's")]
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
+
+    /// <summary>Saves no snapshot before the rotation begins.</summary>
+    [Parameter(ParameterSetName = Forward)]
+    public SwitchParameter SkipSnapshot { get; set; }
 
     /// <summary>Leads back to the old CA.</summary>
     [Parameter(Mandatory = true, ParameterSetName = Back)]
@@ -133,7 +141,10 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
             topology, throughSsh: false, new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = time });
         var rotation = new AuthorityRotation(
             topology, cluster.StagingPath, cluster.Hosts, health, governor, renewal, clients, settings, cluster.Events,
-            cluster.Pipeline.WriteObject, TimeProvider.System);
+            cluster.Pipeline.WriteObject, TimeProvider.System)
+        {
+            Save = SkipSnapshot ? null : token => cluster.SaveFirstAsync(topology, [], token),
+        };
         bool isOver = await rotation.IsOverAsync(cancellationToken);
         if (isOver)
         {
@@ -144,12 +155,6 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         {
             cluster.Pipeline.WriteWarning($"Clients that are not known are connected to {topology}: {string.Join(", ", unknown)}. "
                 + "They must trust the CA that stays before it signs, and have a certificate by it before the other one is dropped.");
-        }
-
-        if (begun is null && !isOver)
-        {
-            cluster.Pipeline.WriteWarning(
-                "No snapshot is taken. One made now (Backup-EtcdCluster) is the way back from the unforeseen.");
         }
 
         string effect = $"Replace the certificate authority ({(isOver ? "all members restart together" : string.Join(", ", passes))})";

@@ -161,6 +161,22 @@ public sealed class StagedRotationTests : IDisposable
         Assert.True(_staging.Authority.Read(Make.Now).HasKey);
     }
 
+    [Theory]
+    [InlineData(EtcdAuthorityPass.Leaves, false)]
+    [InlineData(EtcdAuthorityPass.Drop, true)]
+    public async Task The_way_back_knows_until_its_end_whether_the_old_CA_was_dropped(EtcdAuthorityPass reached, bool wasDropped)
+    {
+        await BuildAsync();
+        await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
+        _rotation.Enter(reached, _topology);
+
+        var back = new StagedRotation(_staging, isBack: true);
+        back.Enter(EtcdAuthorityPass.Trust, _topology);
+        Assert.Equal(wasDropped, back.WasOldDropped);
+        back.Forget();
+        Assert.False(back.WasOldDropped);
+    }
+
     private async Task BuildAsync()
     {
         await _staging.Authority.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);

@@ -70,6 +70,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         }
 
         Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
+        Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
@@ -130,6 +131,57 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Contains(result.Warnings, w => w.Contains("go on working without it", StringComparison.Ordinal));
         Assert.True(watch.Seen().FailedWrites == 0, watch.Seen().ToString());
         Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
+    }
+
+    // On demand: it takes three minutes.
+    [LabFact(Explicit = true)]
+    public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
+    {
+        const string Authority = "/etc/kubernetes/pki/etcd/ca";
+        const string Restart = "sleep 2; systemctl restart api-stand-in";
+        IReadOnlyList<LabHost> all = LabEnvironment.Hosts(5);
+        LabHost[] hosts = [.. all.Take(3)];
+        string staging = Path.Combine(clusters.Reset(), "staging");
+        using var session = new LabSession();
+        session.Set("topology", Procedure.Run(hosts, staging).Topology);
+        File.Delete(Path.Combine(staging, "pki/etcd/ca.key"));
+        string before = hosts[0].Root($"sha256sum {Authority}.*");
+        using IDisposable server = all[3].Plant(
+            "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+
+        Rotate("-Pass Trust").RequireNoErrors();
+        all[3].Root(Restart);
+        Rotate("-Pass Leaves").RequireNoErrors();
+
+        // The last pass reaches one host of the control plane, whose API server starts with the new CA alone, and fails at the other.
+        using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
+        {
+            Assert.NotEmpty(Rotate("-Pass Drop").Errors);
+        }
+
+        Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
+
+        ScriptResult keyless = RequireRefused("CertificateAuthorityKeyMissing");
+        Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has the old CA's key", StringComparison.Ordinal));
+        File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
+        RequireRefused("ApiServerNotRestarted");
+        all[3].Root(Restart);
+        Rotate("-Undo").RequireNoErrors();
+
+        Assert.Equal(before, hosts[0].Root($"sha256sum {Authority}.*"));
+        Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
+
+        ScriptResult Rotate(string how) => session.Run(
+            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false"
+            + $" -ControlPlane ubuntu@{all[3].Address}, ubuntu@{all[4].Address}", Patience);
+
+        ScriptResult RequireRefused(string errorId)
+        {
+            ScriptResult result = Rotate("-Undo");
+            Assert.StartsWith(errorId + ",", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+            return result;
+        }
     }
 
     // On demand: it takes some minutes.
