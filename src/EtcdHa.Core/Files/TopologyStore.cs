@@ -54,13 +54,18 @@ internal static class TopologyStore
     {
         EtcdMember? same = old.Members.FirstOrDefault(m => m.Name == changed.Name)
             ?? old.Members.FirstOrDefault(m => m.Address == changed.Address);
+
+        // One that leads to the same host stays as the file has it.
+        bool isSameWay = $"{same?.SshTarget}" == $"{changed.SshTarget}"
+            && same?.SshTarget?.HostKeyFingerprint == changed.SshTarget?.HostKeyFingerprint;
+        EtcdSshTarget? way = isSameWay ? same?.SshTarget : changed.SshTarget;
         return old with
         {
             ClusterId = wanted.ClusterId,
             InitialClusterToken = old is { InitialClusterToken: null, IsTokenGenerated: true } ? null : wanted.InitialClusterToken,
             Members = !wanted.Members.Any(m => m.Name == changed.Name) ? [.. old.Members.Where(m => m.Name != changed.Name)]
                 : same is null ? [.. old.Members, changed]
-                : [.. old.Members.Select(m => m != same ? m : m with { Name = changed.Name, Address = changed.Address })],
+                : [.. old.Members.Select(m => m != same ? m : m with { Name = changed.Name, Address = changed.Address, SshTarget = way })],
         };
     });
 

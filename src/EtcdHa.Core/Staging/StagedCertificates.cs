@@ -51,6 +51,19 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             : [KubeadmCertificates.AuthorityName, .. missing];
     }
 
+    /// <summary>Refuses where those that are not right could not be replaced. Writes nothing.</summary>
+    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
+    public void RequireSigner()
+    {
+        StagedAuthority.Pair authority = folder.Authority.ReadPair(now);
+        Leaf[] wanted = [.. Inspect(authority, keysMayBeOnHost: false).Where(leaf => !leaf.IsRight)];
+        RequirePermitted(authority, wanted);
+        if (wanted.Length > 0 && !authority.HasKey)
+        {
+            throw NoAuthorityKey(wanted.Select(leaf => leaf.Profile.Name));
+        }
+    }
+
     /// <summary>Whether all four are there and right.</summary>
     public bool AreRight
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Authority.ReadPair(now)).All(leaf => leaf.IsRight);

@@ -91,12 +91,9 @@ public abstract class MembershipCommand : PlanCommand
         => (Find(now, member) ?? Find(now, changed)) is { IsLearner: false } found ? found
             : throw new EtcdClusterException("EtcdMembersDiffer", now.Topology, $"{member} is no voting member") { Subject = now };
 
-    /// <summary>Does it, under the locks of the staging folder and of all hosts that can be reached.</summary>
-    /// <param name="cluster">The topology as it is to be, or for a removal as it is, and its one member that changes.</param>
-    /// <param name="change">Gives the cluster afterwards; null when it failed, which was told.</param>
-    private protected async Task ChangeAsync(
-        ClusterWork cluster, EtcdTopology wanted, EtcdMembershipStatus status, Func<ClusterMembership, Task<ClusterView?>> change,
-        CancellationToken cancellationToken)
+    /// <summary>Works on one member, in a run of its own.</summary>
+    /// <param name="work">Gives false when it failed, which was told.</param>
+    private protected async Task WorkAsync(ClusterWork cluster, Func<ClusterMembership, Task<bool>> work)
     {
         await using ClusterHealth health = cluster.Health(throughSsh: false);
         HostRun hostRun = cluster.RunOf(ThisRun.On(cluster.Topology));
@@ -108,24 +105,32 @@ public abstract class MembershipCommand : PlanCommand
             HealthTimeout = time,
             Governor = new GovernorSettings { Health = time, MayLoseQuorum = MayLoseQuorum },
         };
-        EtcdMember member = cluster.Members[0];
         var membership = new ClusterMembership(
             cluster.Request(Settings), cluster.Hosts, hostRun, journal, health, settings, cluster.Events, TimeProvider.System);
-        ClusterView? view = null;
+        bool isDone = false;
         try
         {
-            view = await change(membership);
+            isDone = await work(membership);
         }
         finally
         {
-            hostRun.HasFailed = view is null;
+            hostRun.HasFailed = !isDone;
         }
+    }
 
-        if (view is null)
+    /// <summary>Does it, under the locks of the staging folder and of all hosts that can be reached.</summary>
+    /// <param name="cluster">The topology as it is to be, or for a removal as it is, and its one member that changes.</param>
+    /// <param name="change">Gives the cluster afterwards; null when it failed, which was told.</param>
+    private protected Task ChangeAsync(
+        ClusterWork cluster, EtcdTopology wanted, EtcdMembershipStatus status, Func<ClusterMembership, Task<ClusterView?>> change,
+        CancellationToken cancellationToken) => WorkAsync(cluster, async membership =>
+    {
+        if (await change(membership) is not { } view)
         {
-            return;
+            return false;
         }
 
+        EtcdMember member = cluster.Members[0];
         await membership.FollowAsync(wanted, cancellationToken);
         cluster.FollowFile(wanted, member);
         if (status != EtcdMembershipStatus.Replaced)
@@ -139,7 +144,6 @@ public abstract class MembershipCommand : PlanCommand
         EtcdQuorumMember? changed = view.Find(member);
         if (!hasLeft && changed is not { Service: EtcdMemberService.Serving })
         {
-            hostRun.HasFailed = true;
             string why = changed?.Reason ?? "the cluster does not tell of it";
             throw new EtcdTimeoutException("EtcdNotBack", member.Name, HealthTimeoutSec, why) { Subject = member };
         }
@@ -159,5 +163,7 @@ public abstract class MembershipCommand : PlanCommand
         {
             await membership.CompareAsync(view, cancellationToken);
         }
-    }
+
+        return true;
+    });
 }

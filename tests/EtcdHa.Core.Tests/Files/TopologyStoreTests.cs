@@ -50,7 +50,7 @@ public sealed class TopologyStoreTests : IDisposable
         Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
         Assert.Equal([.. old.Members.Skip(1), added], TopologyStore.Load(File1).Members);
 
-        EtcdMember moved = added with { Address = "10.0.0.98" };
+        EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare") };
         Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
         EtcdMember renamed = moved with { Name = "web" };
         Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));

@@ -109,6 +109,41 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
+    // On demand: a host without power is waited for.
+    [LabFact(Explicit = true)]
+    public async Task Fault18_A_host_that_was_cut_is_replaced_by_itself_wiped_or_by_another_and_no_write_fails()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        using LabSession session = Begin(hosts.Take(3), out string staging);
+        session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
+        await using (ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging))
+        {
+            LabEnvironment.Lab("cut", hosts[2].Name);
+            LabEnvironment.Lab("on", hosts[2].Name);
+            hosts[2].Root("/usr/lib/etcdha-lab/reset");
+            Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
+
+            LabEnvironment.Lab("cut", hosts[2].Name);
+            EtcdTopology old = session.Get<EtcdTopology>("topology").Single();
+            string elsewhere = $"Repair-EtcdMember -Member infra2 -Address {hosts[3].Address} -SshTarget ubuntu@{hosts[3].Address}";
+            EtcdMembershipChange replaced = Change(session, elsewhere);
+            Assert.Equal((hosts[3].Address, 3, 3), (replaced.Member.Address, replaced.Voters, replaced.Serving));
+
+            // As after a run that was interrupted before the topology followed.
+            session.Set("topology", old);
+            Assert.Equal(replaced.MemberId, Change(session, elsewhere).MemberId);
+
+            // An old host that can be reached is cleared, and the member's own SSH target does not lead there any more.
+            hosts[3].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done");
+            Assert.Equal(3, Change(session, $"Repair-EtcdMember -Member infra2 -Address {hosts[4].Address}").Serving);
+            hosts[3].Root("test ! -e /var/lib/etcd/member && test ! -e /etc/kubernetes/pki/etcd/peer.key");
+            Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        }
+
+        Etcdctl.RequireSameData(hosts[4], session.Get<EtcdTopology>("topology").Single());
+        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
+    }
+
     // On demand: it waits until the member had its time.
     [LabFact(Explicit = true)]
     public async Task Fault20_A_learner_that_never_starts_is_taken_out_again_and_the_next_one_joins()
