@@ -121,11 +121,13 @@ internal sealed class CertificateRenewal(
             await RequirePeersAsync(member, cancellationToken);
         }
 
+        log.Verbose($"{member}: placing its new certificates");
         await PlaceAsync(session, renewal, cancellationToken);
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
         if (renewal.IsEtcdRunning)
         {
             shown = await ProveAsync(member, made, access, before, cancellationToken);
+            log.Verbose($"{member}: serves its new certificates");
         }
         else
         {

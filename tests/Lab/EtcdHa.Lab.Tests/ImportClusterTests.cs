@@ -43,6 +43,16 @@ public sealed class ImportClusterTests(OwnClusters clusters)
         Assert.Equal(topology, File.ReadAllText(staging + "/topology.yaml"));
         string key = Assert.Single(Directory.EnumerateFiles(staging, "*.key", SearchOption.AllDirectories));
         Assert.Equal((hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.key"), "600"), (Sha256(key), Mode(key)));
+
+        // With that key it is renewed as one of our own, and nothing more differs than before.
+        string[] processes = [.. hosts.Select(h => h.Processes())];
+        EtcdCertificateRenewal[] renewed = [.. session.Run("$again | Update-EtcdCertificate").RequireNoErrors().As<EtcdCertificateRenewal>()];
+        Assert.Equal((12, 6), (renewed.Count(r => r.SerialNumber != r.OldSerialNumber), renewed.Count(r => r.ServedSerialNumber == r.SerialNumber)));
+        Assert.Equal(processes, hosts.Select(h => h.Processes()));
+        Assert.Equal([key], Directory.EnumerateFiles(staging, "*.key", SearchOption.AllDirectories));
+        Assert.Equal(
+            differences.Select(d => (d.Member.Name, d.Target)),
+            session.Run("$again | Compare-EtcdCluster").RequireNoErrors().As<EtcdDifference>().Select(d => (d.Member.Name, d.Target)));
     }
 
     private static string Sha256(string file) => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file)));

@@ -5,7 +5,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The workstation is lost (SIGKILL) while it replaces a member that was wiped, or updates the cluster; another one, with the topology's file and the
+/// <summary>The workstation is lost (SIGKILL) while it replaces a member that was wiped, renews certificates, or updates the cluster; another one, with the topology's file and the
 /// staging folder, goes on.</summary>
 [Collection<OwnCluster>]
 public sealed partial class LostWorkstationTests(OwnClusters clusters)
@@ -43,6 +43,35 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], rows.Where(r => r.Healthy).Select(r => r.Version));
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster").RequireNoErrors().Output);
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
+    }
+
+    // On demand: ten workstations, one after the other.
+    [LabFact(Explicit = true)]
+    public async Task Fault35_A_renewal_is_ended_by_another_workstation_after_whichever_step_the_first_was_lost()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var session = new LabSession();
+        string workstation = Begin(session, hosts, Procedure.DocumentedTopology);
+        string[] processes = [.. hosts.Select(h => h.Processes())];
+        var steps = new HashSet<string>(StringComparer.Ordinal);
+        await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, Path.GetDirectoryName(workstation)!))
+        {
+            await watch.CalmAsync();
+            while (LoseWorkstation(workstation, "Update-EtcdCertificate", IsNewStep) is not null)
+            {
+                workstation = Successor(session, workstation);
+            }
+
+            TestContext.Current.TestOutputHelper?.WriteLine($"lost after: {string.Join("; ", steps)}\n{watch.Seen()}");
+            Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
+        }
+
+        Assert.Equal(9, steps.Count);
+        Assert.Equal(processes, hosts.Select(h => h.Processes()));
+        Assert.Empty(session.Run("Import-EtcdTopology $file | Compare-EtcdCluster").RequireNoErrors().Output);
+        Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
+
+        bool IsNewStep(string line) => Renewal().Match(line) is { Success: true } told && steps.Add(told.Value);
     }
 
     private async Task ReplaceAsync(Regex step, int times)
@@ -125,6 +154,10 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
     // What is told before the members' list, the member's host or its etcd are changed, or after.
     [GeneratedRegex("(remove|add|let learner) |taking the manifest out|moving data aside|manifests/etcd.yaml|until the cluster is healthy", RegexOptions.None, 1000)]
     private static partial Regex Replacement();
+
+    // Each member's new files are in the staging folder only, on its host, and proven.
+    [GeneratedRegex(@"infra[0-9]: (placing|serves) its new certificates|10\.0\.0\.[0-9]+: Updated", RegexOptions.None, 1000)]
+    private static partial Regex Renewal();
 
     // What is told of each member before and after its etcd gets its new manifest, and what is done before and after all of that.
     [GeneratedRegex(

@@ -1,0 +1,37 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>What a renewal costs whoever writes meanwhile: the test's output has the longest write beside the longest before.</summary>
+[Collection<OwnCluster>]
+public sealed class RenewalUnderLoadTests(OwnClusters clusters)
+{
+    // On demand: the shared cluster is renewed under a writer anyway.
+    [LabTheory(Explicit = true)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task All_leaves_are_renewed_and_then_get_another_algorithm_and_no_write_fails(int members)
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
+        string staging = clusters.Reset();
+        EtcdTopology topology = Procedure.Run(hosts, staging).Topology;
+        using var session = new LabSession();
+        session.Set("topology", topology);
+
+        foreach ((string how, string algorithm) in new[] { ("", "id-ecPublicKey"), (" -KeyAlgorithm RSA-2048", "rsaEncryption") })
+        {
+            await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+            await watch.CalmAsync();
+            string command = $"$topology | Update-EtcdCertificate{how} -StagingPath '{staging}'";
+            EtcdCertificateRenewal[] rows = [.. session.Run(command, TimeSpan.FromMinutes(5)).RequireNoErrors().As<EtcdCertificateRenewal>()];
+            WatchReport seen = watch.Seen();
+            TestContext.Current.TestOutputHelper?.WriteLine($"Update-EtcdCertificate{how}: {seen}");
+
+            Assert.Equal((4 * members, 2 * members), (rows.Length, rows.Count(r => r.ServedSerialNumber == r.SerialNumber)));
+            Assert.All(hosts, host => host.Root($"openssl x509 -noout -text -in /etc/kubernetes/pki/etcd/peer.crt | grep {algorithm}"));
+            Assert.True(seen.MinHealthy == members && seen.FailedWrites == 0, seen.ToString());
+        }
+
+        Etcdctl.RequireSameData(hosts[0], topology);
+    }
+}
