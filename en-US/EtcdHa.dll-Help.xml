@@ -18442,7 +18442,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
+      <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
       <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
       <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
       <maml:para>The result carries the new topology; the staging folder has it, too, and so has its file, unless that was written by hand. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
@@ -20083,7 +20083,7 @@
       <maml:para>For a host that was set up anew on the same address, a data directory that was wiped or is damaged ("has already been bootstrapped", "tocommit … is out of range" in etcd's log), and a member that joined half. Its old data is moved aside. Until it votes again the cluster survives one loss less. A member that is only down, with its data there, needs no repair: start it.</maml:para>
       <maml:para>A member that serves is repaired only where its data is not that of most others (Compare-EtcdData); the alarm Corrupt is cleared then.</maml:para>
       <maml:para>The host is checked first as by Test-EtcdHost, and the others' data is saved as a snapshot in the staging folder, and verified; it holds every secret of the cluster. Without one nothing is touched, unless -SkipSnapshot is given. To go on with an interrupted repair, run the same command again, also from another workstation with the staging folder.</maml:para>
-      <maml:para>A new host with another name or address: Remove-EtcdMember the lost one, then Add-EtcdMember the new one.</maml:para>
+      <maml:para>With -Address it comes back on another host, with certificates for that address, which takes the CA's key. It is taken off its old host as by Remove-EtcdMember, if that can be reached. It keeps its name, its arguments, and a DNS name, which must lead to the new host. The result carries the new topology; API servers learn of it by Update-EtcdExternalConfig.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -20254,6 +20254,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>IPv4 or IPv6 address of another host, on which the member comes back.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the member's</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SshTarget</maml:name>
+          <maml:description>
+            <maml:para>How its host is reached over SSH from now on: [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdSshTarget</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>as before, at the new address if there is one</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CatchUpTimeoutSec</maml:name>
@@ -20496,6 +20520,30 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Address</maml:name>
+        <maml:description>
+          <maml:para>IPv4 or IPv6 address of another host, on which the member comes back.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>the member's</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SshTarget</maml:name>
+        <maml:description>
+          <maml:para>How its host is reached over SSH from now on: [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdSshTarget</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>as before, at the new address if there is one</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CatchUpTimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the member has to get the cluster's data.</maml:para>
@@ -20608,6 +20656,14 @@
         <dev:code>$topology | Repair-EtcdMember -Member infra2</dev:code>
         <dev:remarks>
           <maml:para>Asks first, and ends when the member votes again.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Another host takes a lost one's place ----------</maml:title>
+        <dev:code>$topology = ($topology | Repair-EtcdMember -Member infra2 -Address 10.0.0.9).Topology</dev:code>
+        <dev:remarks>
+          <maml:para>The topology that comes back has the new address.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -26291,7 +26347,7 @@
     <maml:description>
       <maml:para>After Update-EtcdCluster -HoldLast, or one that has paused. Members that are new get the old version one after the other, with their data, the leader last, after a snapshot. Topology file and staging folder follow.</maml:para>
       <maml:para>Once no member is old, the data is of the new minor, and the old etcd does not start with it: that is refused. From etcd 3.6 on Update-EtcdCluster -Downgrade leads there.</maml:para>
-      <maml:para>Such a downgrade it takes back, as long as one member still has the newer version: etcd cancels it, and the members that were brought back get that version again. etcd may forget a downgrade before its last member, and the staging folder does not: without that folder name the version with Update-EtcdCluster instead.</maml:para>
+      <maml:para>Such a downgrade it takes back, as long as one member still has the newer version: etcd cancels it, and the members that were brought back get that version again. etcd may forget a downgrade before its last member, and the staging folder does not: without that folder name the version with Update-EtcdCluster instead. The same holds on the way to an older patch.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -28884,9 +28940,10 @@
     </command:details>
     <maml:description>
       <maml:para>In three passes. Trust: a new CA is made, and every member trusts both, which takes a restart of each, one at a time, the leader last. Leaves: the new CA signs, and all certificates of the members are renewed without a restart. Drop: every member trusts the new CA alone, after another restart, and the old CA's key is deleted. A pass begins when every member was dialled as a client of each CA and did what it should.</maml:para>
-      <maml:para>How far a rotation is stands in the staging folder: interrupted or failed, the same command goes on with it, from any workstation that has the folder. Until the last pass has come to its end -Undo leads back to the old CA. In a cluster that is not right none is begun. Take a snapshot first.</maml:para>
+      <maml:para>How far a rotation is stands in the staging folder: interrupted or failed, the same command goes on with it, from any workstation that has the folder. Until the last pass has come to its end -Undo leads back to the old CA. In a cluster that is not right none is begun. First a verified snapshot is saved in the staging folder; it holds every secret of the cluster. At the end all members must have the same data.</maml:para>
+      <maml:para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
       <maml:para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members together; API servers must be restarted afterwards.</maml:para>
-      <maml:para>API servers on the hosts of -ControlPlane get what they need in each pass. They read the CA only when they start: before the second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or -ControlPlane.</maml:para>
+      <maml:para>API servers on the hosts of -ControlPlane get what they need in each pass. They read the CA only when they start: before the second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or -ControlPlane. Once the third pass was begun, all that holds for -Undo, too.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -29011,6 +29068,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>the topology's</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipSnapshot</maml:name>
+          <maml:description>
+            <maml:para>Saves no snapshot before the rotation begins.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ControlPlane</maml:name>
@@ -29348,6 +29416,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>the topology's</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SkipSnapshot</maml:name>
+        <maml:description>
+          <maml:para>Saves no snapshot before the rotation begins.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ControlPlane</maml:name>

@@ -2,7 +2,6 @@ using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Remote;
-using EtcdHa.Core.Runs;
 using EtcdHa.Core.Tests.Runs;
 using EtcdHa.Core.Topology;
 using static EtcdHa.EtcdDataState;
