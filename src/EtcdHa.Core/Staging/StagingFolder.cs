@@ -39,8 +39,7 @@ internal sealed class StagingFolder
     public string AuthorityKeyPath => AuthorityPath(KubeadmCertificates.AuthorityName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
-    /// <summary>Whether members are on their way to an older minor of etcd: etcd itself forgets that before the last of them has
-    /// it.</summary>
+    /// <summary>Whether members are on their way to an older version of etcd: the cluster does not tell which they came from.</summary>
     public bool IsDowngrading
     {
         get => Files.Exists(DowngradePath);
@@ -48,7 +47,7 @@ internal sealed class StagingFolder
         {
             if (value)
             {
-                Files.WriteText(DowngradePath, "Members get an older minor of etcd.\n");
+                Files.WriteText(DowngradePath, "Members get an older version of etcd.\n");
             }
             else
             {
@@ -210,7 +209,8 @@ internal sealed class StagingFolder
         bool holdsAuthority = folder == Join(Path, CertificatesName);
         IEnumerable<string> files = CertificateFileNames().Prepend(ManifestName).Prepend(KubeadmConfigName)
             .Select(name => Join(folder, name));
-        string[] gone = [.. files.Concat(holdsAuthority ? AuthorityPaths(".crt", ".key") : []).SelectMany(Files.Delete)];
+        string[] gone =
+            [.. files.Concat(holdsAuthority ? AuthorityPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
         if (gone.Length > 0)
         {
             // Innermost first.
