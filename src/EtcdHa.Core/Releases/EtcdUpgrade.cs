@@ -25,8 +25,8 @@ internal static class EtcdUpgrade
         KeyValuePair.Create(7, new Version(3, 6, 11)),
     ]);
 
-    /// <summary>The shortest way to a version: what all members are brought to, one after the other, the version itself last. Between stands
-    /// the newest patch that kubeadm installs, unless etcd asks for a newer one.</summary>
+    /// <summary>The shortest way to a version: what all members are brought to, one after the other, the version itself last. Between
+    /// stands the newest patch that kubeadm installs, unless etcd asks for a newer one.</summary>
     /// <param name="oldest">The oldest version that a member runs.</param>
     /// <param name="wanted">The version, of the same minor or a newer one.</param>
     public static IReadOnlyList<Version> Way(Version oldest, Version wanted)

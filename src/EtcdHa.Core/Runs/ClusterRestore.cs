@@ -61,7 +61,8 @@ internal sealed class ClusterRestore(
         EtcdMember[] missing = [.. request.Topology.Members.Except(Members)];
         if (Members.Length <= missing.Length)
         {
-            throw new EtcdClusterException("RestoreWithoutQuorum", string.Join(", ", missing.Select(m => m.Name))) { Subject = request.Topology };
+            string names = string.Join(", ", missing.Select(m => m.Name));
+            throw new EtcdClusterException("RestoreWithoutQuorum", names) { Subject = request.Topology };
         }
 
         RestoreMark[] marks = [.. _found.Values.Select(f => f.Mark).OfType<RestoreMark>().Where(m => m.Source == IdOf(Founded(m.Token)))];
@@ -382,7 +383,8 @@ internal sealed class ClusterRestore(
                 }
 
                 events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
-                foreach ((string id, EtcdAlarmKind alarm) in await health.CallAsync(_wanted, armed.Member!, DataCare.Alarms, cancellationToken))
+                foreach ((string id, EtcdAlarmKind alarm)
+                    in await health.CallAsync(_wanted, armed.Member!, DataCare.Alarms, cancellationToken))
                 {
                     await health.CallAsync(_wanted, armed.Member!, DataCare.Disarm(id, alarm), cancellationToken);
                 }

@@ -131,7 +131,8 @@ internal sealed class PlanRunner(
         await WorkstationAsync(planned.Staged, recorder, events, cancellationToken);
         var log = new OperationLog(events.Verbose, events.Warning);
         var governor = new Governor(request.Topology, hosts, health, settings.Governor, log, clock);
-        await new MemberRunner(request, hosts, governor, recorder, failures, settings, clock).RunAsync(now, planned.Looks, cancellationToken);
+        await new MemberRunner(request, hosts, governor, recorder, failures, settings, clock)
+            .RunAsync(now, planned.Looks, cancellationToken);
         return failures.ToString();
     }
 

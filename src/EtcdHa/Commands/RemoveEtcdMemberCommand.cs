@@ -58,7 +58,8 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
         }
 
         string? id = Find(now, member)?.Id;
-        string effect = $"Remove it from the cluster for good: {wanted.Members.Count} members, quorum {(wanted.Members.Count / 2) + 1}; API "
+        string effect =
+            $"Remove it from the cluster for good: {wanted.Members.Count} members, quorum {(wanted.Members.Count / 2) + 1}; API "
             + $"servers must no longer name {member.ClientUrl(cluster.Topology)} in --etcd-servers";
         if (!await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {

@@ -52,7 +52,8 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string FromMember { get; set; } = "";
 
-    /// <summary>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</summary>
+    /// <summary>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by
+    /// commas.</summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string ClusterName { get; set; } = "";
 
@@ -126,7 +127,8 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         }
 
         cluster.Pipeline.WriteWarning(
-            "Restart the API servers, controller managers and schedulers now, then the kubelets of all nodes: they remember what is no more.");
+            "Restart the API servers, controller managers and schedulers now, then the kubelets of all nodes: "
+            + "they remember what is no more.");
         cluster.Pipeline.WriteObject(restored);
     }
 

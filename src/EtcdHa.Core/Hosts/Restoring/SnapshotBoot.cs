@@ -25,8 +25,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     /// <param name="isSealed">False for a database that has not the checksum at its end that etcd's restore wants.</param>
     /// <param name="progress">Told the bytes that the host has.</param>
-    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not serve the data, or no etcd runs on the
-    /// host.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not serve the data, or no etcd runs on
+    /// the host.</exception>
     public async Task<BootedSnapshot> RunAsync(RestoreFile file, bool isSealed, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.AskAsync(EtcdProcess.Query(topology), cancellationToken);
@@ -85,7 +85,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         ETCDCTL_API=3 ETCDCTL_ENDPOINTS=unix://clients:0
         export ETCDCTL_API ETCDCTL_ENDPOINTS
         peers=http://127.0.0.1:0
-        set -- --name=boot --data-dir=data --initial-cluster="boot=$peers" --initial-cluster-token=boot --initial-advertise-peer-urls="$peers"
+        set -- --name=boot --data-dir=data --initial-cluster="boot=$peers" --initial-cluster-token=boot \
+            --initial-advertise-peer-urls="$peers"
         calm='nice -n 19 ionice -c 3'
         $calm ./tool snapshot restore snapshot.db "$@"{{(isSealed ? "" : " --skip-hash-check")}} >&2
         $calm timeout -k 10 {{LongTime.TotalSeconds}} ./server "$@" --listen-peer-urls="$peers" --quota-backend-bytes=-1 \
