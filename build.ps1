@@ -133,6 +133,7 @@ function Invoke-Test {
                 }
                 [pscustomobject] @{
                     Passed = $count - $failed - $skipped - $onDemand; Failed = $failed + $errors; Skipped = $skipped; Faults = $faults
+                    OnDemand = $onDemand; ByPester = if ($part -contains '-Pester') { $count } else { 0 }
                     Again = if ($errors -eq 0 -and $methods) {
                         @{ Prefix = $lane.Prefix; Parts = , ($part + ($methods | Select-Object -Unique | ForEach-Object { '-method', $_ })) }
                     }
@@ -162,10 +163,11 @@ function Invoke-Test {
     # The comparison with real kubeadm, version by artefact, as the tests found it.
     $parity = "$root/tests/EtcdHa.Core.Tests/bin/$Configuration/net10.0/parity.txt"
     if (Test-Path $parity) { ''; Get-Content $parity }
-    $passed, $failed, $skipped = ($counts | Measure-Object Passed, Failed, Skipped -Sum).Sum
+    $passed, $failed, $skipped, $byPester, $onDemand = ($counts | Measure-Object Passed, Failed, Skipped, ByPester, OnDemand -Sum).Sum
     # Once more, where whoever looks at the end finds it.
     ''
     $counts.Faults
+    "Pester ran $byPester of these. $onDemand long ones run on demand only: see tests/Lab/README.md."
     "$passed passed, $failed failed, $skipped skipped"
     if ($failed -gt 0) { exit 1 }
 }

@@ -76,7 +76,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
         """).ReplaceLineEndings("\n");
 
-    // Not "endpoint health": that fails while there is an alarm, which a snapshot may hold.
+    // Not "endpoint health": that fails while there is an alarm, which a snapshot may hold. An etcd that is alone need not wait for
+    // its election, and a client that comes before the socket would wait a whole second.
     private string Boot(bool isSealed) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         pid=
@@ -90,8 +91,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         calm='nice -n 19 ionice -c 3'
         $calm ./tool snapshot restore snapshot.db "$@"{{(isSealed ? "" : " --skip-hash-check")}} >&2
         $calm timeout -k 10 {{LongTime.TotalSeconds}} ./server "$@" --listen-peer-urls="$peers" --quota-backend-bytes=-1 \
+            --heartbeat-interval=10 --election-timeout=100 \
             --listen-client-urls="$ETCDCTL_ENDPOINTS" --advertise-client-urls="$ETCDCTL_ENDPOINTS" >log 2>&1 &
         pid=$!
+        for try in 1 2 3 4 5 6 7 8 9 10; do [ -S clients:0 ] || sleep 0.05; done
         tries=120
         until said=$(./client alarm disarm 2>&1); do
             kill -0 "$pid" 2>/dev/null || { tail -n 3 log >&2; exit 1; }
