@@ -76,6 +76,9 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         Assert.StartsWith("SshLoginRefused", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("Tried: the password (password)", message, StringComparison.Ordinal);
         Assert.Contains("The passphrase does not open the private key file", message, StringComparison.Ordinal);
+
+        // sshd's log is read beside the test, and may be later than its answer.
+        SpinWait.SpinUntil(() => _host.LogCount("Failed password") > before, TimeSpan.FromSeconds(30));
         Assert.Equal(before + 1, _host.LogCount("Failed password"));
         AssertNoSecret(result, "wr0ngphrase");
     }

@@ -108,8 +108,8 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
 
     // The staging folders and every file the commands name, and the home folder; there each PowerShell that ends leaves what it learnt of its start.
     private string Here() => WorkstationFiles.Fingerprint(Cluster.Folder) + "\n"
-        + string.Join('\n', WorkstationFiles.Fingerprint(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile)).Split('\n')
-            .Where(file => !file.Contains("/.cache", StringComparison.Ordinal)));
+        + string.Join('\n', WorkstationFiles.Fingerprint(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), mayRead: false)
+            .Split('\n').Where(file => !file.Contains("/.cache", StringComparison.Ordinal)));
 
     // Besides what the procedure places: locks, journals, temporary files, and the data directory, where the running etcd writes files of its own.
     private static string There(LabHost host) => host.Fingerprint() + "\n" + host.Root("""

@@ -6,10 +6,13 @@ namespace EtcdHa.Lab.Tests.Lab;
 internal static class WorkstationFiles
 {
     /// <summary>Every file and folder below a folder, with mode, time and the content's hash, as text to compare.</summary>
-    public static string Fingerprint(string folder) => string.Join('\n', new DirectoryInfo(folder)
+    /// <param name="folder">The folder.</param>
+    /// <param name="mayRead">False for one that is not the test's own: it may hold gigabytes, sockets and links that lead nowhere.</param>
+    public static string Fingerprint(string folder, bool mayRead = true) => string.Join('\n', new DirectoryInfo(folder)
         .EnumerateFileSystemInfos("*", SearchOption.AllDirectories)
         .OrderBy(f => f.FullName, StringComparer.Ordinal)
-        .Select(f => $"{f.FullName} {f.UnixFileMode} {f.LastWriteTimeUtc:o} {(f is FileInfo ? Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(f.FullName))) : "")}"));
+        .Select(f => $"{f.FullName} {f.UnixFileMode} {f.LastWriteTimeUtc:o} "
+            + (mayRead && f is FileInfo ? Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(f.FullName))) : "")));
 
     /// <summary>Copies a folder with all in it, modes too.</summary>
     public static void Copy(string from, string to)
