@@ -166,6 +166,91 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
     }
 
+    // On demand: a cluster of its own.
+    [LabFact(Explicit = true)]
+    public async Task Fault51_A_learner_that_somebody_started_with_a_wrong_initial_cluster_is_told_and_repaired()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, out string staging);
+        EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
+        string id = Id(session, "infra2");
+        session.Run("$topology | Stop-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
+        Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member remove " + id);
+        Etcdctl.AddMember(hosts[0], topology, "infra2", $"https://{hosts[2].Address}:2380");
+        hosts[2].Root("""
+            cd /etc/kubernetes
+            rm -r /var/lib/etcd/member
+            sed -i -e 's/state=new/state=existing/' -e 's/,infra1=[^,]*//' etcd.yaml.stopped
+            mv etcd.yaml.stopped manifests/etcd.yaml
+            until grep -qs 'member count is unequal' /var/log/pods/*/etcd/*.log; do sleep 0.2; done
+            """);
+
+        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.FailsToJoin, TimeSpan.FromMinutes(1)));
+        Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
+        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+    }
+
+    // On demand: five members. All three of the topology serve, and none of them can be missed.
+    [LabFact(Explicit = true)]
+    public async Task With_five_voters_for_a_topology_of_three_and_the_other_two_down_no_member_is_disturbed()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5), known = [.. hosts.Take(3)];
+        using LabSession session = Begin(hosts, out string staging);
+        EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
+        session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
+        using IDisposable fourth = Faults.Unplugged(hosts[3]), fifth = Faults.Unplugged(hosts[4]);
+        session.Set("topology", topology with { Members = [.. topology.Members.Take(3)], ExtraArgs = [new("max-snapshots", "3")] });
+        string[] before = [.. known.Select(h => h.Processes())];
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(known, staging);
+
+        Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeoutSec 2"));
+        Assert.Equal("QuorumNotKept", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeoutSec 2"));
+        Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipHostCheck -HealthTimeoutSec 2"));
+
+        Assert.Equal(before, known.Select(h => h.Processes()));
+        Assert.True(watch.Seen() is { FailedWrites: 0, MinProcesses: 5 }, watch.Seen().ToString());
+    }
+
+    // On demand: a cluster of its own, whose members hang in turn for longer than an election takes.
+    [LabFact(Explicit = true)]
+    public void Fault45_While_one_leader_after_the_other_hangs_no_member_is_restarted()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, out _);
+        string before = hosts[1].Processes();
+        IDisposable Hang(LabHost host) => host.Plant("""
+            systemd-run --quiet --collect --unit=lab-hang sh -c 'for i in $(seq 300); do
+                if curl -s 127.0.0.1:2381/metrics | grep -q "^etcd_server_is_leader 1"; then
+                    pkill -STOP -x etcd; sleep 2.5; pkill -CONT -x etcd
+                fi; sleep 0.5; done'
+            """, "systemctl stop lab-hang; pkill -CONT -x etcd");
+
+        using (IDisposable first = Hang(hosts[0]), second = Hang(hosts[1]), third = Hang(hosts[2]))
+        {
+            Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeoutSec 10"));
+        }
+
+        Assert.Equal(before, hosts[1].Processes());
+        session.Run("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+    }
+
+    // On demand: a cluster of its own.
+    [LabFact(Explicit = true)]
+    public async Task Fault80_Members_that_compact_all_the_time_under_a_writer_are_never_said_to_differ()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, out string staging, "-ExtraArg auto-compaction-retention=300ms");
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+
+        EtcdDataComparison[] rows =
+            [.. session.Run("1..40 | ForEach-Object { $topology | Compare-EtcdData -StagingPath $staging }", Patience).As<EtcdDataComparison>()];
+
+        Assert.True(rows.DistinctBy(r => r.CompactRevision).Count() > 3);
+        Assert.Contains(rows, r => r.State == EtcdDataState.Same);
+        Assert.All(rows, r => Assert.True(r.State is EtcdDataState.Same or EtcdDataState.Unknown, r.Finding));
+    }
+
     // On demand: 200 MB through a way of 4 MB/s take a minute or two.
     [LabFact(Explicit = true)]
     public async Task Fault52_A_learner_on_a_slow_way_votes_only_once_it_has_the_data()

@@ -60,6 +60,27 @@ public sealed class UpdateTests(OwnClusters clusters)
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
     }
 
+    // On demand: a cluster of its own, updated in part.
+    [LabFact(Explicit = true)]
+    public void Faults59_60_An_unknown_argument_bars_the_way_and_a_member_that_is_behind_stands_first_on_it()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -ExtraArg enable-v2=true", out _);
+        Update(session, "Update-EtcdCluster -EtcdVersion 3.5.30 -HoldLast");
+        string[] before = [.. hosts.Select(h => h.Processes())];
+
+        Assert.Equal("EtcdUpdateRefused", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.6.14"));
+        Assert.Contains("enable-v2", Finding(EtcdUpdateCheckKind.Arguments), StringComparison.Ordinal);
+
+        session.Set("topology", session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
+        Assert.Matches(@"^infra\d: 3.5.16; infra\d, infra\d: 3.5.30$", Finding(EtcdUpdateCheckKind.Version));
+        Assert.Matches(@"^from etcd 3.5.16 and 3.5.30 to 3.5.3\d, then 3.6.14", Finding(EtcdUpdateCheckKind.Way));
+        Assert.Equal(before, hosts.Select(h => h.Processes()));
+
+        string Finding(EtcdUpdateCheckKind kind) => session.Run("$topology | Test-EtcdUpdate -EtcdVersion 3.6.14 -StagingPath $staging")
+            .As<EtcdUpdateCheck>().First(c => c.Check == kind).Finding;
+    }
+
     // 40 s; what of it is not Fault63's needs no host.
     [LabFact(Explicit = true)]
     public async Task Fault61_A_patch_and_then_another_manifest_once_all_hosts_have_the_same_image_and_no_write_fails()
