@@ -13,7 +13,19 @@ internal record RemoteAnswer(string Host, string Text)
     public string[] Values(string name)
     {
         string start = name + Separator;
-        return [.. Text.Split('\n').Where(l => l.StartsWith(start, StringComparison.Ordinal)).Select(l => l[start.Length..])];
+        List<string> values = [];
+        for (ReadOnlySpan<char> rest = Text; !rest.IsEmpty;)
+        {
+            int length = rest.IndexOf('\n') is >= 0 and int end ? end : rest.Length;
+            if (rest.StartsWith(start, StringComparison.Ordinal))
+            {
+                values.Add(rest[start.Length..length].ToString());
+            }
+
+            rest = rest[Math.Min(length + 1, rest.Length)..];
+        }
+
+        return [.. values];
     }
 
     /// <summary>The same of the first such line; null when there is none.</summary>

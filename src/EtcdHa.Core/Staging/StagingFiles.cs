@@ -283,13 +283,7 @@ internal sealed class StagingFiles(string root)
 
     private static void CheckFolder(string folder)
     {
-        DirectoryInfo info = new(folder);
-        if (info.LinkTarget is not null)
-        {
-            throw new EtcdStagingException("StagingPathIsLink", folder);
-        }
-
-        if (!info.Exists && File.Exists(folder))
+        if (IsFolder(folder) == false)
         {
             throw new EtcdStagingException("StagingPathIsFile", folder);
         }
@@ -301,20 +295,22 @@ internal sealed class StagingFiles(string root)
         return IsFile(path);
     }
 
-    private static bool IsFile(string path)
+    private static bool IsFile(string path) => IsFolder(path) switch
+    {
+        true => throw new EtcdStagingException("StagingPathIsFolder", path),
+        false => true,
+        null => false,
+    };
+
+    // Null: nothing is there. One question to the file system, as it is asked for every folder above every file.
+    private static bool? IsFolder(string path)
     {
         FileInfo info = new(path);
-        if (info.LinkTarget is not null)
-        {
-            throw new EtcdStagingException("StagingPathIsLink", path);
-        }
-
-        if (!info.Exists && Directory.Exists(path))
-        {
-            throw new EtcdStagingException("StagingPathIsFolder", path);
-        }
-
-        return info.Exists;
+        FileAttributes found = info.Attributes;
+        return (int)found == -1 ? null
+            : found.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null
+                ? throw new EtcdStagingException("StagingPathIsLink", path)
+            : found.HasFlag(FileAttributes.Directory);
     }
 
     private static string TemporaryPattern(string path) => $".{Path.GetFileName(path)}.*.tmp";
