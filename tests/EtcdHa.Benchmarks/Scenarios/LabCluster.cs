@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>A cluster on the lab's first hosts: its topology for the module, and the same way to the hosts for ssh.</summary>
+/// <summary>A cluster on some of the lab's hosts: its topology for the module, and the same way to the hosts for ssh.</summary>
 internal sealed class LabCluster : IDisposable
 {
     private readonly Bench _bench;
@@ -11,15 +11,15 @@ internal sealed class LabCluster : IDisposable
     private readonly string _algorithm;
 
     /// <summary>With a round trip every SSH connection is so far away.</summary>
-    public LabCluster(Bench bench, int members = 3, string algorithm = "ECDSA-P256", TimeSpan? roundTrip = null)
+    public LabCluster(Bench bench, int members = 3, string algorithm = "ECDSA-P256", TimeSpan? roundTrip = null, int firstHost = 0)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(members, Bench.Hosts.Count);
-        (_bench, _algorithm, _members) = (bench, algorithm, [.. Bench.Hosts.Take(members)]);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(firstHost + members, Bench.Hosts.Count);
+        (_bench, _algorithm, _members) = (bench, algorithm, [.. Bench.Hosts.Skip(firstHost).Take(members)]);
         _proxies = roundTrip is { } late ? [.. _members.Select(m => new DelayingProxy(m.Address, late))] : [];
         Folder = Directory.CreateDirectory(bench.NewPath()).FullName;
         string[] keys = File.ReadAllLines(Bench.Lab("KNOWN_HOSTS"));
         File.Copy(Bench.Lab("KEY"), $"{Folder}/key");
-        File.WriteAllLines($"{Folder}/known_hosts", _members.Select((_, i) => $"[{Way(i).Host}]:{Way(i).Port},{keys[i]}"));
+        File.WriteAllLines($"{Folder}/known_hosts", _members.Select((_, i) => $"[{Way(i).Host}]:{Way(i).Port},{keys[firstHost + i]}"));
         File.WriteAllLines($"{Folder}/ssh_config",
         [
             "User ubuntu", "IdentityFile key", "UserKnownHostsFile known_hosts", "BatchMode yes",

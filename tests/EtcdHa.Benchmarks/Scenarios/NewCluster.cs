@@ -53,6 +53,26 @@ internal static class NewCluster
         }
     }
 
+    /// <summary>As many new clusters in one pipeline as the lab has hosts for.</summary>
+    public static async IAsyncEnumerable<Row> SeveralAsync(Bench bench)
+    {
+        foreach ((int count, int members) in ((int, int)[])[(1, 1), (3, 1), (7, 1), (2, 3)])
+        {
+            LabCluster[] clusters = [.. Enumerable.Range(0, count).Select(n => new LabCluster(bench, members, firstHost: n * members))];
+            foreach (LabCluster cluster in clusters)
+            {
+                await cluster.ResetAsync();
+            }
+
+            using Prompt prompt = await Prompt.StartAsync();
+            string topologies = string.Join("; ", clusters.Select(c => c.Topology));
+            double took = await prompt.RunAsync($"{bench.Import}; & {{ {topologies} }} | {Install}");
+            yield return new($"Install-EtcdCluster in a new pwsh, {count} × {members} member{(members > 1 ? "s" : "")}, once", [took]);
+            yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
+            await Task.WhenAll(clusters.Select(cluster => cluster.RivalAsync("reset")));
+        }
+    }
+
     public static async IAsyncEnumerable<Row> CopyAsync(Bench bench)
     {
         using LabCluster cluster = new(bench);

@@ -65,14 +65,15 @@ internal static class RunningCluster
                 await Programs.RunAsync("cp", "", "-a", clusters[0].Staging, cluster.Staging);
             }
 
-            foreach (string cmdlet in (string[])["Get-EtcdPlan", "Get-EtcdClusterStatus"])
+            foreach (string cmdlet in (string[])[NewCluster.Install, "Get-EtcdClusterStatus"])
             {
                 foreach (int count in (int[])[1, 10, 100])
                 {
                     using Prompt prompt = await Prompt.StartAsync();
                     string topologies = string.Join("; ", clusters[..count].Select(c => c.Topology));
                     double took = await prompt.RunAsync($"{bench.Import}; & {{ {topologies} }} | {cmdlet}");
-                    yield return new($"{cmdlet} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}, once", [took]);
+                    string what = cmdlet == NewCluster.Install ? "second run" : cmdlet;
+                    yield return new($"{what} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}, once", [took]);
                     yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
                 }
             }

@@ -18,6 +18,7 @@ internal static class ScenarioRunner
         ("Running", RunningCluster.LooksAsync),
         ("Roll", RunningCluster.RollAsync),
         ("Drill", RunningCluster.DrillAsync),
+        ("Several", NewCluster.SeveralAsync),
         ("Clusters", RunningCluster.ManyAsync),
         ("Start", Workstation.StartAsync),
         ("Artefacts", Workstation.ArtefactsAsync),
