@@ -70,6 +70,17 @@ internal sealed record EtcdProcess(
 
         """;
 
+    /// <summary>Is answered when the host sees some etcd, or after two seconds. It proves nothing.</summary>
+    public static HostQuery Appearance { get; } = new("""
+        tries=40
+        while [ $((tries -= 1)) -ge 0 ]; do
+            for process in /proc/[0-9]*; do
+                if read -r comm < "$process/comm" && [ "$comm" = etcd ]; then exit 0; fi
+            done 2>/dev/null
+            sleep 0.05
+        done
+        """);
+
     public static HostQuery<IReadOnlyList<EtcdProcess>> Query(EtcdTopology topology)
         => new($"{Function}etcds {PosixShell.Quote(topology.DataDirectory)}", Read);
 

@@ -36,6 +36,9 @@ internal sealed record HostEtcd(
 
     public bool MayRun => Own.Count > 0 || Manifest is not null;
 
+    /// <summary>Without a process, a manifest and data there is no member, and none can come back.</summary>
+    public bool IsNone => !MayRun && Data.Owner == EtcdDataOwner.None;
+
     /// <summary>What the member runs with, or did when it last ran; null when it has never run here.</summary>
     public EtcdCommandLine? Settings => Own.Count > 0 ? Own[0].Settings
         : (Manifest ?? Stopped) is { } manifest && ManifestDifference.CommandOf(manifest) is { } command

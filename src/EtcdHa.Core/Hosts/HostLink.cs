@@ -60,6 +60,7 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
 
     public async ValueTask DisposeAsync()
     {
+        _shell?.Close();
         if (_transport is not null)
         {
             await _transport.DisposeAsync();

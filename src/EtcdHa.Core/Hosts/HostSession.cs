@@ -122,6 +122,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     public Task AcquireLockAsync(CancellationToken cancellationToken)
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
+    /// <summary>True when the lock was just taken, and no run, this one included, has worked on the host since a look.</summary>
+    public bool IsUntouchedSince(HostAnswer look) => _lock?.IsUntouchedSince(look) == true;
+
     /// <summary>Gives the lock back, if it is held and the host answers.</summary>
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
@@ -138,12 +141,12 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// <param name="what">What it does, as a phrase that completes "failed to …".</param>
     /// <param name="timeout">Time allowed, unless the target has a limit of its own.</param>
     /// <param name="repeatable">True when it may be done twice: then it is done again after the connection dropped.</param>
-    /// <param name="input">What the script fetches with <c>input</c>.</param>
+    /// <param name="input">What the script finds on descriptor 3, as a line of base64.</param>
     public Task<RemoteOutput> RunAsync(
         string what, string script, TimeSpan timeout, CancellationToken cancellationToken, bool repeatable = false,
         ReadOnlyMemory<byte> input = default)
     {
-        RemoteScript text = Script(what, script, timeout) with { Inputs = input.IsEmpty ? [] : [input] };
+        RemoteScript text = Script(what, script, timeout) with { Inputs = input.IsEmpty ? [] : [input], ReadsInputItself = !input.IsEmpty };
         return repeatable
             ? RepeatAsync((_, shell) => shell.RunAsync(text, cancellationToken), cancellationToken)
             : link.Shell.RunAsync(text, cancellationToken);

@@ -30,6 +30,9 @@ internal sealed record StepTools(OperationLog Log, IStepWatch? Watch = null)
     /// <summary>True when the kubelet has an etcd to start, whose health is waited for: that proves that it stays up.</summary>
     public bool EtcdProvesKubelet { get; init; }
 
+    /// <summary>Told when a step has made its last change and only waits for its effect; null: nothing else is to be done then.</summary>
+    public Action? OnlyWaits { get; init; }
+
     /// <summary>The time certificates must be valid at.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 

@@ -122,13 +122,16 @@ internal static class KubeletInstaller
     private static async Task<UnitState> RestartAsync(
         HostSession session, MemberSite site, UnitState unit, StepTools tools, CancellationToken cancellationToken)
     {
-        TimeSpan wait = tools.KubeletTimeout;
-        string script = UnitRestart.Script(MemberSteps.KubeletUnit, wait, unit.UnitFileState == "enabled", tools.EtcdProvesKubelet);
-        RemoteOutput answer = await session.ChangeAsync("restart the kubelet", script, wait + TimeSpan.FromSeconds(30), cancellationToken);
+        TimeSpan wait = tools.KubeletTimeout, limit = wait + TimeSpan.FromSeconds(30);
+        string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdProvesKubelet);
+        RemoteOutput restarted = (await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken)).ThrowIfFailed();
+        tools.OnlyWaits?.Invoke();
+        script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);
+        RemoteOutput answer = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
         if (answer.ExitCode == UnitRestart.NotRunning)
         {
             string journal = KubeletJournal.Excerpt(answer.Text);
-            string said = journal.Length > 0 ? journal : RemoteText.LastLines(answer.ErrorOutput.Span);
+            string said = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
             throw new EtcdHostException("KubeletNotRunning", site.HostName, wait.TotalSeconds, said) { Subject = site.Member };
         }
 

@@ -18,10 +18,13 @@ internal sealed record ClusterView
     /// <summary>The leader and its term where every member that serves names the same; else null.</summary>
     public (string LeaderId, ulong Term)? Leader { get; init; }
 
+    /// <summary>True when that leader has handed over since, as it was asked to.</summary>
+    public bool IsHandedOver { get; init; }
+
     /// <summary>True when some member's data is corrupt.</summary>
     public bool IsCorrupt { get; init; }
 
-    /// <summary>How long all that serve have served, under one leader and term.</summary>
+    /// <summary>How long all that serve have served, under one leader and term, or the one it was asked to hand over to.</summary>
     public TimeSpan SteadyFor { get; init; }
 
     /// <summary>How long the quorum has surely been lost.</summary>
@@ -77,11 +80,12 @@ internal sealed record ClusterView
     /// <param name="passed">Time between the two.</param>
     public ClusterView After(ClusterView? earlier, TimeSpan passed) => earlier is null ? this : this with
     {
-        SteadyFor = Leader is { } leader && leader == earlier.Leader && Serving.SetEquals(earlier.Serving)
-            ? earlier.SteadyFor + passed
-            : TimeSpan.Zero,
+        SteadyFor = IsLedAs(earlier) && Serving.SetEquals(earlier.Serving) ? earlier.SteadyFor + passed : TimeSpan.Zero,
         LostFor = Quorum.HasQuorum == false && earlier.Quorum.HasQuorum == false ? earlier.LostFor + passed : TimeSpan.Zero,
     };
+
+    private bool IsLedAs(ClusterView earlier)
+        => Leader is { } leader && (leader == earlier.Leader || (earlier.IsHandedOver && leader.Term == earlier.Leader?.Term + 1));
 
     private HashSet<string> Serving => [.. Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
 }

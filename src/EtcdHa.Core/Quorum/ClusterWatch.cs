@@ -23,6 +23,9 @@ internal sealed class ClusterWatch(
     /// <summary>How long the cluster has been as it is counts from the next look on.</summary>
     public void Forget() => _last = null;
 
+    /// <summary>The leader of the last look has handed over as it was asked to: that one term more is no unrest.</summary>
+    public void LeaderWasMoved() => _last = _last is { } last ? (last.View with { IsHandedOver = true }, last.At) : null;
+
     /// <param name="disturbed">Members whose hosts are looked at, too; others' only where a member does not answer at once.</param>
     public async Task<ClusterView> LookAsync(IReadOnlyList<EtcdMember> disturbed, CancellationToken cancellationToken)
     {

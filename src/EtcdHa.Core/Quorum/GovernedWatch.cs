@@ -17,8 +17,8 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Without a process, a manifest and data there is no member, and none can come back. Any other host is asked just before the change.
-    public void Saw(HostAnswer answer) => _hasNoEtcd = answer.Of(_etcd) is { MayRun: false, Data.Owner: EtcdDataOwner.None };
+    // Any other host is asked just before the change.
+    public void Saw(HostAnswer answer) => _hasNoEtcd = answer.Of(_etcd).IsNone;
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {

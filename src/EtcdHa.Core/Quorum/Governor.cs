@@ -94,7 +94,7 @@ internal sealed class Governor(
             log.Warning("The cluster has lost its quorum: the members are worked on together, without waiting for a health that this may "
                 + "bring back.");
             var deferred = new ConcurrentQueue<EtcdMember>();
-            await Task.WhenAll(members.Select(m => TryAsync(m, disturb, FailedOrDeferred, cancellationToken)));
+            await Task.WhenAll(members.Select(m => HostWork.TryAsync(m, FailedOrDeferred, disturb, cancellationToken)));
             _lost = null;
             left = [.. deferred];
             view = left.Count > 0 ? await _watch.LookAsync([], cancellationToken) : view;
@@ -122,7 +122,7 @@ internal sealed class Governor(
                 _ => 1,
             })!;
             left.Remove(next);
-            if (!await TryAsync(next, DisturbAsync, failed, cancellationToken))
+            if (!await HostWork.TryAsync(next, failed, DisturbAsync, cancellationToken))
             {
                 left.ForEach(member => skipped(member, next));
                 return;
@@ -368,6 +368,7 @@ internal sealed class Governor(
                 }
 
                 await LeaderMove.RunAsync(health, view, disturbance.Members, null, log.Verbose, cancellationToken);
+                _watch.LeaderWasMoved();
                 hasMoved = true;
             }
             else if (decision.Verdict == EtcdQuorumVerdict.No || clock.GetElapsedTime(start) >= settings.Health + settings.Steady)
@@ -387,9 +388,16 @@ internal sealed class Governor(
                 log.Warning($"{disturbance.Names}: waiting up to {settings.Health.TotalSeconds:0} s, as {decision.Text}.");
             }
 
-            await Task.Delay(settings.Pause, clock, cancellationToken);
+            await Task.Delay(PauseAfter(view, start), clock, cancellationToken);
         }
     }
+
+    // What is waited for comes soon as a rule.
+    private TimeSpan PauseSince(long start) => clock.GetElapsedTime(start) < 4 * settings.Pause ? settings.Pause / 4 : settings.Pause;
+
+    // Nor is the moment slept through at which the cluster will have been steady for long enough.
+    private TimeSpan PauseAfter(ClusterView view, long start)
+        => settings.Steady - view.SteadyFor is { Ticks: > 0 } left && left < settings.Pause ? left : PauseSince(start);
 
     // A loss counts when it lasts: an election takes a second or two.
     private async Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -446,7 +454,7 @@ internal sealed class Governor(
                 throw NotBack(member, settings.Restart, why);
             }
 
-            await Task.Delay(settings.Pause, clock, cancellationToken);
+            await Task.Delay(PauseSince(start), clock, cancellationToken);
         }
     }
 
@@ -490,7 +498,7 @@ internal sealed class Governor(
                 throw NotBack(member, settings.Health, why);
             }
 
-            await Task.Delay(settings.Pause, clock, cancellationToken);
+            await Task.Delay(PauseAfter(now, start), clock, cancellationToken);
         }
     }
 
@@ -545,23 +553,6 @@ internal sealed class Governor(
         }
         catch (EtcdTimeoutException)
         {
-            return false;
-        }
-    }
-
-    private static async Task<bool> TryAsync(
-        EtcdMember member, Func<EtcdMember, CancellationToken, Task> disturb, Action<EtcdMember, Exception> failed,
-        CancellationToken cancellationToken)
-    {
-        try
-        {
-            await disturb(member, cancellationToken);
-            return true;
-        }
-        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
-        {
-            // A cancellation nobody asked for is a timeout that was not translated.
-            failed(member, e is OperationCanceledException ? new TimeoutException(e.Message, e) : e);
             return false;
         }
     }

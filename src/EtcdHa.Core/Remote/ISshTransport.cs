@@ -6,6 +6,9 @@ internal interface ISshTransport : IAsyncDisposable
     /// <summary>False once the connection is known to be lost. A host that fell silent is not known to be.</summary>
     bool IsOpen => true;
 
+    /// <summary>False where a command must not wait for more to do: the host has too few sessions for that.</summary>
+    bool CanConverse => false;
+
     /// <summary>Runs one command through the user's login shell, without a terminal.</summary>
     /// <param name="command">The command line; it is visible in the host's process list, so never a secret.</param>
     /// <param name="cancellationToken">
@@ -14,6 +17,11 @@ internal interface ISshTransport : IAsyncDisposable
     /// </param>
     /// <exception cref="EtcdSshException">The connection was lost.</exception>
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
+
+    /// <summary>The same for a command that is given its input in turns. The dialogue is ended when its session is needed.</summary>
+    /// <returns>How it ended, with what it said in its last turn.</returns>
+    Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+        => throw new NotSupportedException();
 
     /// <summary>Lets the host make a TCP connection (direct-tcpip). No port opens on the workstation.</summary>
     /// <exception cref="EtcdSshException">

@@ -17,6 +17,9 @@ internal sealed record RemoteScript(string Step, string Text)
     /// <summary>What the script fetches with <c>input</c>, in order; secrets may be among them.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
+    /// <summary>True when a program reads descriptor 3 itself. It may take more than is its own, so no script follows this one.</summary>
+    public bool ReadsInputItself { get; init; }
+
     /// <summary>Time allowed, from the request to the last byte of the answer.</summary>
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 

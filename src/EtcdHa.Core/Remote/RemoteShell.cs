@@ -13,6 +13,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     private readonly RemoteSudo _sudo = sudo ?? new RemoteSudo();
     private readonly ConcurrentBag<string> _lost = [];
+    private readonly ConcurrentStack<RootShell> _idle = [];
     private readonly Func<string> _markerSource = markerSource
         ?? (() => "EtcdHa" + Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
 
@@ -33,16 +34,22 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         string marker = _markerSource();
+        bool takesTurn = script is { AsRoot: true, ReadsInputItself: false } && transport.CanConverse;
+        RootShell? idle = takesTurn && _idle.TryPop(out RootShell? last) ? last : null;
+        string[] markers = idle is null ? [marker] : [marker, idle.Marker];
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
 
         // The host is told at once, while the transport still lets go of the command: together they stay within the 2 seconds of Ctrl+C.
         Lazy<Task> stop = new(
-            () => StopAsync([marker], script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
+            () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
         using CancellationTokenRegistration told = timeout.Token.Register(() => _ = stop.Value);
         try
         {
-            return Interpret(await ExecuteAsync(script, script.AsRoot, marker, timeout.Token), script, marker);
+            SshExecResult result = takesTurn
+                ? await TakeTurnAsync(idle, script, marker, timeout.Token)
+                : await ExecuteAsync(script, script.AsRoot, marker, timeout.Token);
+            return Interpret(result, script, marker);
         }
         catch (OperationCanceledException e)
         {
@@ -52,8 +59,17 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
         catch (EtcdSshException)
         {
-            _lost.Add(marker);
+            Array.ForEach(markers, _lost.Add);
             throw;
+        }
+    }
+
+    /// <summary>Ends the shells of root's that wait for more.</summary>
+    public void Close()
+    {
+        while (_idle.TryPop(out RootShell? shell))
+        {
+            shell.End();
         }
     }
 
@@ -79,13 +95,34 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             task => task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
     }
 
-    private async Task<SshExecResult> ExecuteAsync(RemoteScript script, bool asRoot, string marker, CancellationToken cancellationToken)
+    private async Task<SshExecResult> TakeTurnAsync(RootShell? idle, RemoteScript script, string marker, CancellationToken cancellation)
     {
-        byte[]? password = asRoot && _sudo.GivesPassword ? _sudo.PasswordLine(host) : null;
-        byte[] lines = RemoteShellProtocol.Encode(script, marker, password);
+        RootShell shell = idle ?? new(transport, _sudo, marker);
+        SshExecResult? result = await SendAsync(
+            callsSudo: idle is null,
+            password => RemoteShellProtocol.EncodeTurn(script, marker, isFirst: idle is null, password),
+            lines => shell.RunAsync(lines, marker, cancellation));
+        if (result is not null && !cancellation.IsCancellationRequested)
+        {
+            _idle.Push(shell);
+        }
+
+        return result ?? await TakeTurnAsync(null, script, marker, cancellation);
+    }
+
+    private Task<SshExecResult> ExecuteAsync(RemoteScript script, bool asRoot, string marker, CancellationToken cancellationToken)
+        => SendAsync(
+            asRoot,
+            password => RemoteShellProtocol.Encode(script, marker, password),
+            lines => transport.ExecuteAsync(RemoteShellProtocol.Command(asRoot ? _sudo : null, marker), lines, cancellationToken));
+
+    private async Task<T> SendAsync<T>(bool callsSudo, Func<byte[]?, byte[]> encode, Func<byte[], Task<T>> send)
+    {
+        byte[]? password = callsSudo && _sudo.GivesPassword ? _sudo.PasswordLine(host) : null;
+        byte[] lines = encode(password);
         try
         {
-            return await transport.ExecuteAsync(RemoteShellProtocol.Command(asRoot ? _sudo : null, marker), lines, cancellationToken);
+            return await send(lines);
         }
         finally
         {

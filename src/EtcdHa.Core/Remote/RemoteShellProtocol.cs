@@ -34,6 +34,19 @@ internal static class RemoteShellProtocol
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
+    // Each script has a process of its own, with its marker. Inputs that it has left unread are passed over, never run. After a frame that
+    // did not come to its end nothing more is.
+    private const string Turns = $$"""
+        while read -r turn; do
+            marker=$(printf %s "$turn" | base64 -d)
+            sh -c {{ReadFrame}} "$marker" || exit
+            until read -r line || exit 0; [ "$line" = "$turn" ]; do :; done
+            line=
+            printf '%s next\n' "$marker" >&2
+            printf '%s next\n' "$marker"
+        done
+        """;
+
     /// <summary>
     /// The command line of a run: the same for every script but for the marker, by which <see cref="StopScript"/> finds it. Single quotes
     /// without backslash, newline or exclamation mark: sh, bash, zsh, fish and csh as login shells read it alike. As root: a root login
@@ -82,17 +95,32 @@ internal static class RemoteShellProtocol
     /// <param name="passwordLine">What sudo reads, with its line end; null: the run needs no password.</param>
     /// <returns>Frame, script and inputs, a line each; with a password <see cref="SudoFrame"/> and the password before them.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
+        => Lines([.. Login(marker, passwordLine), .. Parts(script, marker)]);
+
+    /// <summary>The same for a <see cref="RootShell"/>, between two lines with the marker.</summary>
+    /// <param name="isFirst">True: what makes the shell one comes before it.</param>
+    public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst, byte[]? passwordLine)
+    {
+        ReadOnlyMemory<byte>[] opening = isFirst ? [.. Login(marker, passwordLine), Encoding.UTF8.GetBytes(Turns)] : [];
+        byte[] name = Encoding.ASCII.GetBytes(marker);
+        return Lines([.. opening, name, .. Parts(script, marker), name]);
+    }
+
+    /// <summary>What a <see cref="RootShell"/> says on both streams when it is ready for another script.</summary>
+    public static byte[] LastWord(string marker) => Encoding.ASCII.GetBytes($"{marker} next\n");
+
+    private static ReadOnlyMemory<byte>[] Login(string marker, byte[]? passwordLine)
+        => passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
+
+    private static ReadOnlyMemory<byte>[] Parts(RemoteScript script, string marker)
     {
         byte[] text = Encoding.UTF8.GetBytes(script.Text);
+        return [Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)), text, .. script.Inputs];
+    }
 
-        // Inputs may be private keys: encoded straight into the one buffer, which the caller clears.
-        ReadOnlyMemory<byte>[] parts =
-        [
-            .. passwordLine is null ? Array.Empty<ReadOnlyMemory<byte>>() : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine],
-            Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)),
-            text,
-            .. script.Inputs,
-        ];
+    // Inputs may be private keys: encoded straight into the one buffer, which the caller clears.
+    private static byte[] Lines(ReadOnlyMemory<byte>[] parts)
+    {
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
         int offset = 0;
         foreach (ReadOnlyMemory<byte> part in parts)

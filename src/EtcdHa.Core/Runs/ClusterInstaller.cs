@@ -53,7 +53,7 @@ internal sealed class ClusterInstaller(
         // While somebody thought about the question, anything may have happened on the hosts.
         long asked = clock.GetTimestamp();
         bool may = await mayRun(plan);
-        IReadOnlyList<MemberLook>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Looks : null;
+        Planned? known = clock.GetElapsedTime(asked) < AtOnce ? planned : null;
         EtcdRun run;
         IEnumerable<IReadOnlyList<CheckedFile>> found;
         if (plan.IsEmpty)
@@ -69,23 +69,25 @@ internal sealed class ClusterInstaller(
         }
         else
         {
-            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known)))
+            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known?.Looks)))
             {
                 return null;
             }
 
             await Ready(cancellationToken);
-            run = await new PlanRunner(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock) { Keys = keys }
-                .RunAsync(plan, events, cancellationToken);
+            PlanRunner runner = new(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock)
+            {
+                Keys = keys,
+                Earlier = known,
+            };
+            run = await runner.RunAsync(plan, events, cancellationToken);
             if (run.Outcome == EtcdRunOutcome.Failed)
             {
                 return run;
             }
 
             PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsRight(run, m))] };
-            found = await ClusterLook.AtAllAsync(
-                after, hosts, settings.ThrottleLimit, events, (session, site, token) => session.AskAsync(FilesOf(site), token),
-                cancellationToken);
+            found = await ClusterLook.AtAllAsync(after, hosts, settings.ThrottleLimit, events, LookLastAsync, cancellationToken);
         }
 
         EtcdFileCheck[] files = [.. found.SelectMany(host => host).Select(f => f.Row)];
@@ -118,6 +120,13 @@ internal sealed class ClusterInstaller(
         }
 
         return ended;
+    }
+
+    // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.
+    private async Task<IReadOnlyList<CheckedFile>> LookLastAsync(HostSession session, MemberSite site, CancellationToken cancellationToken)
+    {
+        HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(site);
+        return (await session.AskAsync([files, EtcdProcess.Appearance], cancellationToken)).Of(files);
     }
 
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberSite site)
@@ -157,7 +166,7 @@ internal sealed class ClusterInstaller(
             [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
             new PreflightOptions(
                 EtcdManifestGenerator.Native, asked.CgroupDriver, asked.ContainerRuntimeEndpoint, asked.StaleData,
-                KubeletSetting: asked.KubeletSetting),
+                KubeletSetting: asked.KubeletSetting, IsVerdictEnough: true),
             clock,
             text => events.Progress(null, text),
             cancellationToken);

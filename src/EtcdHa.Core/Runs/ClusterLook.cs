@@ -36,16 +36,5 @@ internal static class ClusterLook
         => Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
-            async (member, token) =>
-            {
-                try
-                {
-                    await work(member, token);
-                }
-                catch (Exception e) when (!cancellationToken.IsCancellationRequested)
-                {
-                    // A cancellation nobody asked for is a timeout that was not translated.
-                    events.HostFailed(member, e is OperationCanceledException ? new TimeoutException(e.Message, e) : e);
-                }
-            });
+            async (member, token) => await HostWork.TryAsync(member, events.HostFailed, work, token));
 }

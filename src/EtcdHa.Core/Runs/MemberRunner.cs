@@ -42,7 +42,7 @@ internal sealed class MemberRunner(
             cancellationToken);
     }
 
-    // Hosts without an etcd that could be disturbed: together, and together once more to start, as a new cluster needs a majority.
+    // Hosts without an etcd that could be disturbed, each at its own pace. Those of a new cluster start once a majority is ready.
     // Returns the members that are to be done alone.
     private async Task<IReadOnlyList<EtcdMember>> TogetherAsync(
         EtcdPlan now, IReadOnlyList<MemberLook> looks, CancellationToken cancellationToken)
@@ -50,75 +50,114 @@ internal sealed class MemberRunner(
         var alone = new ConcurrentDictionary<string, bool>(
             request.Members.Where(m => recorder.OpenAt(m).Any(s => s.IsDisruptive)).Select(m => KeyValuePair.Create(m.Name, true)));
         bool isNew = alone.IsEmpty && !now.Hosts.Any(h => h.IsEtcdRunning);
-        foreach (IGrouping<bool, HostPhase> phases in PageProcedure.OnHosts.GroupBy(p => p.StartsEtcd))
+        EtcdMember[] members = [.. request.Members.Where(IsTogether)];
+        ILookup<bool, HostPhase> phases = PageProcedure.OnHosts.ToLookup(p => p.StartsEtcd);
+        StartGate gate = new(members.Length, isNew ? now.Quorum : members.Length);
+        Lazy<bool> mayStart = new(() => !isNew || HasMajority(now, phases[true]));
+        using SemaphoreSlim throttle = new(settings.ThrottleLimit);
+        await Task.WhenAll(members.Select(async member =>
         {
-            int all = request.Topology.Members.Count;
-            int ready = all - failures.Count;
-            if (phases.Key && isNew && ready < now.Quorum && request.Members.Count > 1)
+            try
             {
-                string reason = string.Create(
-                    CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {now.Quorum}");
-                recorder.GiveUp(recorder.Open.Where(s => phases.Any(p => p.Part == s.Phase)), reason);
-                break;
+                await TakeAsync(member, phases[false], looks.First(l => l.Member.Name == member.Name));
+            }
+            finally
+            {
+                gate.Arrive(IsTogether(member));
             }
 
-            await ClusterLook.ForEachHostAsync(
-                request.Members.Where(m => !failures.Has(m) && !alone.ContainsKey(m.Name)),
-                settings.ThrottleLimit,
-                failures.Events with { HostFailed = Abandon },
-                async (member, token) =>
-                {
-                    try
-                    {
-                        // Whatever starts an etcd is decided on a look of its own.
-                        MemberLook? known = phases.Key ? null : looks.First(l => l.Member.Name == member.Name);
-                        await PhasesAsync(member, phases, isAlone: false, known, token);
-                    }
-                    catch (DisturbanceDeferredException)
-                    {
-                        alone[member.Name] = true;
-                    }
-                },
-                cancellationToken);
-        }
-
+            await gate.Opened;
+            if (mayStart.Value && IsTogether(member))
+            {
+                // Whatever starts an etcd is decided on a look of its own.
+                await TakeAsync(member, phases[true], known: null);
+            }
+        }));
         return [.. request.Members.Where(m => alone.ContainsKey(m.Name) && !failures.Has(m))];
+
+        bool IsTogether(EtcdMember member) => !failures.Has(member) && !alone.ContainsKey(member.Name);
+
+        Task<bool> TakeAsync(EtcdMember member, IEnumerable<HostPhase> some, MemberLook? known) => HostWork.TryAsync(
+            member,
+            Abandon,
+            async (_, token) =>
+            {
+                await throttle.WaitAsync(token);
+                try
+                {
+                    await PhasesAsync(member, some, isAlone: false, known, token);
+                }
+                catch (DisturbanceDeferredException)
+                {
+                    alone[member.Name] = true;
+                }
+                finally
+                {
+                    throttle.Release();
+                }
+            },
+            cancellationToken);
     }
 
-    // A running etcd may be disturbed only while no other member is worked on.
+    // Without one, what would have started an etcd is given up.
+    private bool HasMajority(EtcdPlan now, IEnumerable<HostPhase> starting)
+    {
+        int all = request.Topology.Members.Count;
+        int ready = all - failures.Count;
+        if (ready >= now.Quorum || request.Members.Count == 1)
+        {
+            return true;
+        }
+
+        string reason = string.Create(
+            CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {now.Quorum}");
+        recorder.GiveUp(recorder.Open.Where(s => starting.Any(p => p.Part == s.Phase)), reason);
+        return false;
+    }
+
+    // On a host without an etcd the next phase begins as soon as the one before only waits.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberLook? known, CancellationToken cancellationToken)
     {
-        foreach (HostPhase phase in phases)
+        List<Task> begun = [];
+        foreach (HostPhase phase in phases.Where(p => recorder.OpenAt(member).Any(s => s.Phase == p.Part)))
         {
-            EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.Part)];
-            if (steps.Length == 0)
-            {
-                continue;
-            }
-
-            failures.Events.Progress(member, phase.Doing);
-            HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            MemberSite site = request.Site(member, session);
-            var watch = new GovernedWatch(isAlone ? governor : null, session, site, new PhaseWatch(steps, session.HostName, recorder));
+            TaskCompletionSource waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
             // What may surprise was told with the plan.
-            var log = new OperationLog(failures.Events.Verbose, _ => { });
-            var tools = new StepTools(log, watch)
+            StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
                 KubeletTimeout = settings.KubeletTimeout,
                 EtcdProvesKubelet = settings.AwaitsHealth && known is { Etcd.MayRun: false },
+                OnlyWaits = known is { Etcd.IsNone: true } ? waits.SetResult : null,
                 Now = clock.GetUtcNow(),
                 Known = known?.Answer,
             };
-            await phase.ApplyAsync(session, site, tools, cancellationToken);
+            begun.Add(PhaseAsync(member, phase, isAlone, tools, cancellationToken));
             known = null;
-
-            // The answer to a batch that was applied may have been lost: then the next look found it as wanted.
-            foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
+            if (await Task.WhenAny(begun[^1], waits.Task) is { IsCompletedSuccessfully: false })
             {
-                recorder.Done(step, step.After.Sha256);
+                break;
             }
+        }
+
+        await Task.WhenAll(begun);
+    }
+
+    // A running etcd may be disturbed only while no other member is worked on.
+    private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
+    {
+        EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.Part)];
+        failures.Events.Progress(member, phase.Doing);
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        MemberSite site = request.Site(member, session);
+        var watch = new GovernedWatch(isAlone ? governor : null, session, site, new PhaseWatch(steps, session.HostName, recorder));
+        await phase.ApplyAsync(session, site, tools with { Watch = watch }, cancellationToken);
+
+        // The answer to a batch that was applied may have been lost: then the next look found it as wanted.
+        foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
+        {
+            recorder.Done(step, step.After.Sha256);
         }
     }
 

@@ -140,6 +140,22 @@ public sealed class KubeletInstallerTests : IDisposable
         Assert.Equal("KubeletNotRunning", error.ErrorId);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_kubelet_is_not_waited_for_once_its_own_process_tells_that_it_has_started(bool isItsOwn)
+    {
+        await using TestHost host = await WithKubeletAsync();
+        using Process kubelet = Kubelet(Argument);
+        host.Unit(pid: kubelet.Id);
+        host.Install("sleep", $"echo $1 >> {host.Root}/slept");
+        host.Install("journalctl", $"[ $1 {(isItsOwn ? "!=" : "=")} _PID={kubelet.Id} ] || echo '\"Starting Kubelet Plugin Manager\"'");
+
+        await InstallAsync(host);
+
+        Assert.Equal(isItsOwn ? 1 : 6, File.ReadAllLines($"{host.Root}/slept").Length);
+    }
+
     [Fact]
     public async Task A_kubelet_that_comes_up_anew_each_time_it_is_looked_at_is_not_up()
     {

@@ -44,6 +44,31 @@ public sealed class GovernorTests
         Assert.Equal(("EtcdNotBack", "right"), (error.ErrorId, cluster.Host.Read(Authority)));
     }
 
+    [Theory]
+    [InlineData(1, null, true)]
+    [InlineData(2, null, false)]
+    [InlineData(1, "infra4", false)]
+    public async Task A_leadership_that_was_handed_over_is_no_unrest_and_anything_beside_it_is(uint terms, string? falls, bool isSteady)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(5);
+        await using ClusterHosts hosts = cluster.Connections();
+        cluster.Host.Unit();
+        ulong term = 1;
+        FakeHealth health = new()
+        {
+            Moves = to => (term += terms) > 0 ? to : null,
+            Says = row => row with { RaftTerm = term },
+            IsHealthy = (_, member) => term == 1 || member.Name != falls,
+        };
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        GovernorSettings settings = new() { Steady = TimeSpan.FromMilliseconds(200) };
+        Governor governor = new(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
+
+        Passage passage = await governor.EnterAsync(new(cluster.Member, await governor.SeeAsync(cluster.Member, Token), KubeletRestart), Token);
+
+        Assert.Equal(isSteady, passage.View!.SteadyFor >= settings.Steady);
+    }
+
     [Fact]
     public async Task A_manifest_that_makes_the_same_pod_restarts_nothing()
     {

@@ -21,7 +21,8 @@ internal static class DiskLatencyCheck
     /// The script, for about 1.5 seconds. The file has its blocks before the first write is timed, as etcd's log has, and dd counts the
     /// time itself, so that the start of a program is not part of it. busybox has fsync in the place of fdatasync.
     /// </summary>
-    public static string Script(EtcdTopology topology) => PreflightFunctions.Nearest + $$"""
+    /// <param name="isVerdictEnough">True: they are tried ten at a time first. Where each ten take under 10 ms, so does each one.</param>
+    public static string Script(EtcdTopology topology, bool isVerdictEnough = false) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
         {{PosixShell.AtExit("rm -rf -- \"$probe\"")}}
@@ -29,6 +30,13 @@ internal static class DiskLatencyCheck
         fill() { dd if=/dev/zero of="$probe/log" bs=2300 count=100 conv="$1" 2>/dev/null; }
         sync=fdatasync
         fill "$sync" || { sync=fsync; fill "$sync"; }
+        is_fast() {
+            for first in 0 10 20 30 40 50 60 70 80 90; do
+                said=$(dd if=/dev/zero of="$probe/log" bs=2300 count=10 seek="$first" conv=notrunc oflag=dsync 2>&1) || return 1
+                case $said in *'copied, 0.00'* | *'copied, '*e-0*) ;; *) return 1 ;; esac
+            done
+        }
+        if {{(isVerdictEnough ? "is_fast" : "false")}}; then echo 'latency-low|'; exit 0; fi
         hundredths() { read -r up rest < /proc/uptime; up=1${up%.*}${up#*.}; }
         hundredths
         end=$((up + 150)) count=0
@@ -45,7 +53,8 @@ internal static class DiskLatencyCheck
         double[] times = [.. answer.Values("latency").Select(Milliseconds).OfType<double>().Order()];
         if (times.Length == 0)
         {
-            return Untold(Kind, "how long its disk takes to sync a write");
+            return answer.Value("latency-low") is not null ? Pass(Kind, "each of 100 small writes is on the disk within 10 ms")
+                : Untold(Kind, "how long its disk takes to sync a write");
         }
 
         double percentile = Within(0.99), ninety = Within(0.9);

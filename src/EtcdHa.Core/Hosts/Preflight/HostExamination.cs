@@ -74,7 +74,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
             ProbeTimeout, cancellationToken);
         if (!subject.Options.SkipDiskLatency)
         {
-            string[] writes = [DiskLatencyCheck.Script(subject.Topology)];
+            string[] writes = [DiskLatencyCheck.Script(subject.Topology, subject.Options.IsVerdictEnough)];
             _results.Enqueue(DiskLatencyCheck.Evaluate(
                 await RunAsync(EtcdHostCheckKind.DiskLatency, "time writes", writes, DiskLatencyCheck.Timeout, cancellationToken)));
         }

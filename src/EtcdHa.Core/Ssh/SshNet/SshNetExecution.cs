@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Ssh.SshNet;
 internal sealed class SshOutputLimitException : Exception;
 
 /// <summary>One command on its channel: standard input is written and both outputs are read at the same time.</summary>
-internal sealed class SshNetExecution(SshCommand command, ReadOnlyMemory<byte> standardInput)
+internal sealed class SshNetExecution(SshCommand command, SshDialogue dialogue)
 {
     private const int BufferLength = 32 << 10;
 
@@ -21,8 +21,8 @@ internal sealed class SshNetExecution(SshCommand command, ReadOnlyMemory<byte> s
         Task<Task> opened = Blocking.Run(() => command.ExecuteAsync(CancellationToken.None));
         _allEnded = opened;
         Task ended = await opened.WaitAsync(cancellationToken);
-        Task<byte[]> output = Blocking.Run(() => Read(command.OutputStream));
-        Task<byte[]> errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream));
+        Task output = Blocking.Run(() => Read(command.OutputStream, isError: false));
+        Task errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream, isError: true));
         Task written = Blocking.Run(() => Write(ended));
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
@@ -36,7 +36,7 @@ internal sealed class SshNetExecution(SshCommand command, ReadOnlyMemory<byte> s
             running.Remove(first);
         }
 
-        return new SshExecResult(command.ExitStatus, command.ExitSignal, await output, await errorOutput);
+        return dialogue.Result(command.ExitStatus, command.ExitSignal);
     }
 
     /// <summary>Sends the command SIGTERM and closes its channel.</summary>
@@ -55,22 +55,17 @@ internal sealed class SshNetExecution(SshCommand command, ReadOnlyMemory<byte> s
     /// <summary>Frees the channel without waiting for the host.</summary>
     public void DisposeInBackground() => Blocking.Afterwards(_allEnded, () => SshNetTransport.DisposeQuietly(command));
 
-    private static byte[] Read(Stream stream)
+    private void Read(Stream stream, bool isError)
     {
-        using MemoryStream kept = new();
         byte[] buffer = new byte[BufferLength];
         int count;
         while ((count = stream.Read(buffer, 0, buffer.Length)) > 0)
         {
-            if (kept.Length + count > SshNetTransport.MaximumOutput)
+            if (dialogue.Hear(buffer.AsSpan(0, count), isError) > SshNetTransport.MaximumOutput)
             {
                 throw new SshOutputLimitException();
             }
-
-            kept.Write(buffer, 0, count);
         }
-
-        return kept.ToArray();
     }
 
     private void Write(Task ended)
@@ -78,9 +73,12 @@ internal sealed class SshNetExecution(SshCommand command, ReadOnlyMemory<byte> s
         try
         {
             using Stream input = command.CreateInputStream();
-            for (int offset = 0; offset < standardInput.Length && !ended.IsCompleted; offset += BufferLength)
+            while (dialogue.NextInput() is { } next)
             {
-                input.Write(standardInput.Span[offset..Math.Min(offset + BufferLength, standardInput.Length)]);
+                for (int offset = 0; offset < next.Length && !ended.IsCompleted; offset += BufferLength)
+                {
+                    input.Write(next.Span[offset..Math.Min(offset + BufferLength, next.Length)]);
+                }
             }
         }
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -29,14 +29,20 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
 
     private readonly SemaphoreSlim _channels = new(MaximumCommands);
     private readonly CancellationTokenSource _closing = new();
+    private readonly CancellationTokenSource _crowded = new();
     private Task? _disposed;
     private int _opened;
 
     public bool IsOpen => !_closing.IsCancellationRequested && client.IsConnected;
+    public bool CanConverse => !_crowded.IsCancellationRequested;
 
-    public async Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
+    public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
+        => ConverseAsync(command, SshDialogue.Of(standardInput), cancellationToken);
+
+    public async Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(command);
+        using CancellationTokenRegistration makeRoom = _crowded.Token.Register(dialogue.End);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         try
         {
@@ -46,7 +52,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                 await _channels.WaitAsync(stop.Token);
                 try
                 {
-                    return await ExecuteAsync(new SshNetExecution(client.CreateCommand(command), standardInput), stop.Token);
+                    return await ExecuteAsync(new SshNetExecution(client.CreateCommand(command), dialogue), stop.Token);
                 }
                 catch (SshException e) when (client.IsConnected && e is not SshConnectionException)
                 {
@@ -58,6 +64,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                 }
 
                 // What the host refused waits until another command has ended; when none runs there is nothing to wait for.
+                await _crowded.CancelAsync();
                 if (++refusals > MaximumRefusalsAlone && _channels.CurrentCount == MaximumCommands)
                 {
                     throw new EtcdSshException(refused, "SshChannelRefused", target.ToString()) { Subject = target.ToString() };
@@ -74,6 +81,10 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw SshErrors.ConnectionLost(e, target);
+        }
+        finally
+        {
+            dialogue.End();
         }
     }
 
