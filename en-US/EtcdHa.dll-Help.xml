@@ -11428,7 +11428,7 @@
       <maml:para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; -ConfigPath takes the page's own path.</maml:para>
       <maml:para>The files are those of the documented page as it was for the kubelet that is found on the host: up to 1.26 a drop-in with flags only, since 1.27 a drop-in and a KubeletConfiguration. Container runtime and cgroup driver are found on the host, too: containerd, CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. A flag the kubelet no longer has, several runtimes, or a cgroup driver that is not the runtime's is an error before anything is touched. A KubeletConfiguration left from another generation stays and has no effect, as no drop-in names it.</maml:para>
       <maml:para>A drop-in or KubeletConfiguration with settings of somebody's own is replaced, too: a warning names what the kubelet will no longer be given, and the file stays beside the new one, its name followed by the first digits of its hash, which systemd does not read.</maml:para>
-      <maml:para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. When it does not stay up, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a time, the next one when the cluster is healthy.</maml:para>
+      <maml:para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. It is up when it listens on its healthz port and its journal tells that its start is through, or else when it has run for three quarters of a second. When it does not get so far, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a time, the next one when the cluster is healthy.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -12380,7 +12380,7 @@
     </command:details>
     <maml:description>
       <maml:para>Every host is looked at again before anything is touched; when something is neither as it was when the plan was made nor as the plan leaves it, the plan is refused with host, path, before and now. So is one whose file was edited to show something else than it does. A plan that was interrupted is run again and goes on where it was.</maml:para>
-      <maml:para>Hosts are worked on together, and all members of a new cluster start together. Members that run already and would be restarted are taken one at a time, the leader last, the next one only when the cluster is healthy again. A host that fails is an error of its own; the others finish what still helps.</maml:para>
+      <maml:para>Hosts are worked on together, and all members of a new cluster start together. Members that run already and would be restarted are taken one at a time, the leader last, the next one only when the cluster is healthy again. A host that fails is an error of its own; the others finish what still helps. A host without an etcd gets its files and keys while its kubelet comes up, so also where that fails; Uninstall-EtcdMember takes them out of their place again.</maml:para>
       <maml:para>-WhatIf shows the plan and changes nothing. A plan that loses the quorum, such as a restart of a single member, is refused, unless -AllowQuorumLoss is given.</maml:para>
     </maml:description>
     <command:syntax>

@@ -70,10 +70,12 @@ internal sealed record EtcdProcess(
 
         """;
 
-    /// <summary>Is answered when the host sees some etcd, or after two seconds. It proves nothing.</summary>
+    /// <summary>Is answered when the host sees some etcd, within two seconds in any case. It proves nothing.</summary>
     public static HostQuery Appearance { get; } = new("""
-        tries=40
-        while [ $((tries -= 1)) -ge 0 ]; do
+        uptime() { read -r up rest < /proc/uptime; up=${up%.*}; }
+        uptime
+        deadline=$((up + 2))
+        while uptime; [ "$up" -lt "$deadline" ]; do
             for process in /proc/[0-9]*; do
                 if read -r comm < "$process/comm" && [ "$comm" = etcd ]; then exit 0; fi
             done 2>/dev/null

@@ -122,9 +122,6 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     public Task AcquireLockAsync(CancellationToken cancellationToken)
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
-    /// <summary>True when the lock was just taken, and no run, this one included, has worked on the host since a look.</summary>
-    public bool IsUntouchedSince(HostAnswer look) => _lock?.IsUntouchedSince(look) == true;
-
     /// <summary>Gives the lock back, if it is held and the host answers.</summary>
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 

@@ -124,7 +124,8 @@ internal static class KubeletInstaller
     {
         TimeSpan wait = tools.KubeletTimeout, limit = wait + TimeSpan.FromSeconds(30);
         string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdProvesKubelet);
-        RemoteOutput restarted = (await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken)).ThrowIfFailed();
+        RemoteOutput restarted = await session.ChangeAsync("ask systemd to restart the kubelet", script, limit, cancellationToken);
+        restarted.ThrowIfFailed();
         tools.OnlyWaits?.Invoke();
         script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);
         RemoteOutput answer = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);

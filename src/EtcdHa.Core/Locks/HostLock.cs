@@ -22,7 +22,6 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private bool _isHeld;
     private bool _mayBeHeld;
     private string? _seen;
-    private string? _changesWhenTaken;
 
     /// <summary>Takes in what a look told: how often the host was changed. The first look counts: decisions rest on it, too.</summary>
     public void Saw(RemoteAnswer look) => _seen ??= look.Value("changes");
@@ -30,15 +29,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     /// <summary>Takes the lock, or finds that it is still held.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepRuns</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
-    {
-        RemoteOutput taken = await RunAsync(new RemoteScript("take the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken);
-        _changesWhenTaken = taken.ThrowIfFailed().Answer.Value("changes");
-        return taken;
-    }
-
-    /// <summary>A run that was open at the look has been cleaned up after since, which is not counted.</summary>
-    public bool IsUntouchedSince(RemoteAnswer look)
-        => _isHeld && _changesWhenTaken is { } changes && changes == look.Value("changes") && look.Value("open") is null;
+        => (await RunAsync(new RemoteScript("take the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
     /// <param name="stages">Directories it stages files in.</param>
     /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedMeanwhile, HostStepRuns: nothing was changed.</exception>
@@ -93,7 +84,6 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         _mayBeHeld = true;
-        _changesWhenTaken = null;
         _asked = cancellationToken;
         RemoteOutput output = await shell().RunAsync(
             script with { AsRoot = true, OnCancelled = HostLockScript.Release(run) }, cancellationToken);

@@ -29,7 +29,8 @@ internal static class HostLockScript
     public const string Begun = "begun|";
 
     /// <summary>Goes into every look: how often the host was changed, and a run in the journal that has not come to its end.</summary>
-    public const string Look = Changes + TellChanges + """
+    public const string Look = Changes + """
+        changes; printf 'changes|%s\n' "$changes"
         ! [ -f /var/lib/etcdha/run ] || printf 'open|%s\n' "$(sed -n 's/^run|//p' /var/lib/etcdha/run)"
 
         """;
@@ -44,8 +45,6 @@ internal static class HostLockScript
         """;
 
     private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
-
-    private const string TellChanges = "changes; echo \"changes|$changes\"\n";
 
     // dash, bash and busybox alike; busybox's flock has no -w.
     private const string Functions = Changes + """
@@ -130,9 +129,9 @@ internal static class HostLockScript
 
     private const string AddRun = "[ -f \"$journal\" ] || who | write_journal\n";
 
-    /// <summary>Takes the lock, or finds it held already, and prints how often the host was changed.</summary>
+    /// <summary>Takes the lock, or finds it held already, and does nothing else.</summary>
     public static string Acquire(HostRun run, bool isHeld)
-        => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{Begun}'\n" + TellChanges;
+        => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{Begun}'\n";
 
     /// <summary>A script that changes the host, behind the lock and with its beginning and end in the journal.</summary>
     /// <param name="isHeld">Whether this run knows that it holds the lock: then it must still be there.</param>

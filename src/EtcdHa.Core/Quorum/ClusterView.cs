@@ -18,8 +18,8 @@ internal sealed record ClusterView
     /// <summary>The leader and its term where every member that serves names the same; else null.</summary>
     public (string LeaderId, ulong Term)? Leader { get; init; }
 
-    /// <summary>True when that leader has handed over since, as it was asked to.</summary>
-    public bool IsHandedOver { get; init; }
+    /// <summary>The member that this leader has handed over to since, as it was asked to; null: none.</summary>
+    public string? SuccessorId { get; init; }
 
     /// <summary>True when some member's data is corrupt.</summary>
     public bool IsCorrupt { get; init; }
@@ -85,7 +85,7 @@ internal sealed record ClusterView
     };
 
     private bool IsLedAs(ClusterView earlier)
-        => Leader is { } leader && (leader == earlier.Leader || (earlier.IsHandedOver && leader.Term == earlier.Leader?.Term + 1));
+        => Leader is { } leader && (leader == earlier.Leader || leader == (earlier.SuccessorId, earlier.Leader?.Term + 1));
 
     private HashSet<string> Serving => [.. Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
 }

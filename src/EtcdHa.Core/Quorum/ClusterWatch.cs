@@ -24,7 +24,7 @@ internal sealed class ClusterWatch(
     public void Forget() => _last = null;
 
     /// <summary>The leader of the last look has handed over as it was asked to: that one term more is no unrest.</summary>
-    public void LeaderWasMoved() => _last = _last is { } last ? (last.View with { IsHandedOver = true }, last.At) : null;
+    public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
     /// <param name="disturbed">Members whose hosts are looked at, too; others' only where a member does not answer at once.</param>
     public async Task<ClusterView> LookAsync(IReadOnlyList<EtcdMember> disturbed, CancellationToken cancellationToken)

@@ -367,8 +367,7 @@ internal sealed class Governor(
                     throw new EtcdClusterException("EtcdLeaderNotMoved", leader.Name, "it leads again each time") { Subject = leader };
                 }
 
-                await LeaderMove.RunAsync(health, view, disturbance.Members, null, log.Verbose, cancellationToken);
-                _watch.LeaderWasMoved();
+                _watch.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disturbance.Members, null, log.Verbose, cancellationToken));
                 hasMoved = true;
             }
             else if (decision.Verdict == EtcdQuorumVerdict.No || clock.GetElapsedTime(start) >= settings.Health + settings.Steady)

@@ -8,8 +8,9 @@ internal static class LeaderMove
     /// <summary>Asks the leader to hand over; where a target does not take it within 5 s, another one.</summary>
     /// <param name="without">Members that must not lead, as they are next to be disturbed.</param>
     /// <param name="to">The name of the one that is to lead; null: the most up to date first.</param>
+    /// <returns>The ID of the one that took it.</returns>
     /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
-    public static async Task RunAsync(
+    public static async Task<string> RunAsync(
         IClusterHealth health, ClusterView view, IReadOnlyList<EtcdMember> without, string? to, Action<string> verbose,
         CancellationToken cancellationToken)
     {
@@ -32,7 +33,7 @@ internal static class LeaderMove
             {
                 verbose($"{leader.Name} hands its leadership to {target.Name}");
                 await health.MoveLeaderAsync(topology, speaker, target.Id!, cancellationToken);
-                return;
+                return target.Id!;
             }
             catch (EtcdClusterException e)
             {

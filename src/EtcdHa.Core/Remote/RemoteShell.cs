@@ -16,6 +16,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     private readonly ConcurrentStack<RootShell> _idle = [];
     private readonly Func<string> _markerSource = markerSource
         ?? (() => "EtcdHa" + Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
+    private volatile int _lateShells;
 
     public string Host => host;
 
@@ -34,7 +35,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         string marker = _markerSource();
-        bool takesTurn = script is { AsRoot: true, ReadsInputItself: false } && transport.CanConverse;
+        bool takesTurn = script is { AsRoot: true, ReadsInputItself: false } && SharesShells;
         RootShell? idle = takesTurn && _idle.TryPop(out RootShell? last) ? last : null;
         string[] markers = idle is null ? [marker] : [marker, idle.Marker];
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -46,9 +47,16 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenRegistration told = timeout.Token.Register(() => _ = stop.Value);
         try
         {
-            SshExecResult result = takesTurn
+            (RootShell? shell, SshExecResult result) = takesTurn
                 ? await TakeTurnAsync(idle, script, marker, timeout.Token)
-                : await ExecuteAsync(script, script.AsRoot, marker, timeout.Token);
+                : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
+
+            // A shell that is being stopped would take the next script with it.
+            if (shell is { WasLate: false } && told.Unregister() && !timeout.IsCancellationRequested)
+            {
+                _idle.Push(shell);
+            }
+
             return Interpret(result, script, marker);
         }
         catch (OperationCanceledException e)
@@ -80,6 +88,9 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         return RunAsync(script, cancellationToken);
     }
 
+    // Never behind a password: the user's other processes could write to a shell that waits, and be root without knowing it.
+    private bool SharesShells => transport.CanConverse && !_sudo.GivesPassword && _lateShells < 2;
+
     // A password that has not been right yet is not tried a second time.
     private bool CanStopAsRoot => !_sudo.GivesPassword || _sudo.IsProven;
 
@@ -95,34 +106,22 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             task => task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
     }
 
-    private async Task<SshExecResult> TakeTurnAsync(RootShell? idle, RemoteScript script, string marker, CancellationToken cancellation)
+    private async Task<(RootShell, SshExecResult)> TakeTurnAsync(
+        RootShell? idle, RemoteScript script, string marker, CancellationToken cancellationToken)
     {
         RootShell shell = idle ?? new(transport, _sudo, marker);
-        SshExecResult? result = await SendAsync(
-            callsSudo: idle is null,
-            password => RemoteShellProtocol.EncodeTurn(script, marker, isFirst: idle is null, password),
-            lines => shell.RunAsync(lines, marker, cancellation));
-        if (result is not null && !cancellation.IsCancellationRequested)
-        {
-            _idle.Push(shell);
-        }
-
-        return result ?? await TakeTurnAsync(null, script, marker, cancellation);
+        SshExecResult? result = await shell.RunAsync(script, marker, cancellationToken);
+        _lateShells = shell.WasLate ? _lateShells + 1 : 0;
+        return result is null ? await TakeTurnAsync(null, script, marker, cancellationToken) : (shell, result);
     }
 
-    private Task<SshExecResult> ExecuteAsync(RemoteScript script, bool asRoot, string marker, CancellationToken cancellationToken)
-        => SendAsync(
-            asRoot,
-            password => RemoteShellProtocol.Encode(script, marker, password),
-            lines => transport.ExecuteAsync(RemoteShellProtocol.Command(asRoot ? _sudo : null, marker), lines, cancellationToken));
-
-    private async Task<T> SendAsync<T>(bool callsSudo, Func<byte[]?, byte[]> encode, Func<byte[], Task<T>> send)
+    private async Task<SshExecResult> ExecuteAsync(RemoteScript script, bool asRoot, string marker, CancellationToken cancellationToken)
     {
-        byte[]? password = callsSudo && _sudo.GivesPassword ? _sudo.PasswordLine(host) : null;
-        byte[] lines = encode(password);
+        byte[]? password = asRoot && _sudo.GivesPassword ? _sudo.PasswordLine(host) : null;
+        byte[] lines = RemoteShellProtocol.Encode(script, marker, password);
         try
         {
-            return await send(lines);
+            return await transport.ExecuteAsync(RemoteShellProtocol.Command(asRoot ? _sudo : null, marker), lines, cancellationToken);
         }
         finally
         {

@@ -35,9 +35,13 @@ internal static class RemoteShellProtocol
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
     // Each script has a process of its own, with its marker. Inputs that it has left unread are passed over, never run. After a frame that
-    // did not come to its end nothing more is.
+    // did not come to its end nothing more is; nor after five seconds by the host's own clock, whatever became of the workstation.
     private const string Turns = $$"""
+        began=
         while read -r turn; do
+            read -r up line < /proc/uptime
+            up=${up%.*}
+            [ "$up" -lt $((${began:=$up} + 5)) ] || exit 0
             marker=$(printf %s "$turn" | base64 -d)
             sh -c {{ReadFrame}} "$marker" || exit
             until read -r line || exit 0; [ "$line" = "$turn" ]; do :; done
@@ -95,22 +99,22 @@ internal static class RemoteShellProtocol
     /// <param name="passwordLine">What sudo reads, with its line end; null: the run needs no password.</param>
     /// <returns>Frame, script and inputs, a line each; with a password <see cref="SudoFrame"/> and the password before them.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
-        => Lines([.. Login(marker, passwordLine), .. Parts(script, marker)]);
+    {
+        ReadOnlyMemory<byte>[] sudo = passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
+        return Lines([.. sudo, .. Parts(script, marker)]);
+    }
 
     /// <summary>The same for a <see cref="RootShell"/>, between two lines with the marker.</summary>
     /// <param name="isFirst">True: what makes the shell one comes before it.</param>
-    public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst, byte[]? passwordLine)
+    public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
-        ReadOnlyMemory<byte>[] opening = isFirst ? [.. Login(marker, passwordLine), Encoding.UTF8.GetBytes(Turns)] : [];
+        ReadOnlyMemory<byte>[] opening = isFirst ? [Encoding.UTF8.GetBytes(Turns)] : [];
         byte[] name = Encoding.ASCII.GetBytes(marker);
         return Lines([.. opening, name, .. Parts(script, marker), name]);
     }
 
     /// <summary>What a <see cref="RootShell"/> says on both streams when it is ready for another script.</summary>
     public static byte[] LastWord(string marker) => Encoding.ASCII.GetBytes($"{marker} next\n");
-
-    private static ReadOnlyMemory<byte>[] Login(string marker, byte[]? passwordLine)
-        => passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
 
     private static ReadOnlyMemory<byte>[] Parts(RemoteScript script, string marker)
     {

@@ -53,7 +53,7 @@ internal sealed class ClusterInstaller(
         // While somebody thought about the question, anything may have happened on the hosts.
         long asked = clock.GetTimestamp();
         bool may = await mayRun(plan);
-        Planned? known = clock.GetElapsedTime(asked) < AtOnce ? planned : null;
+        IReadOnlyList<MemberLook>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Looks : null;
         EtcdRun run;
         IEnumerable<IReadOnlyList<CheckedFile>> found;
         if (plan.IsEmpty)
@@ -69,18 +69,14 @@ internal sealed class ClusterInstaller(
         }
         else
         {
-            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known?.Looks)))
+            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known)))
             {
                 return null;
             }
 
             await Ready(cancellationToken);
-            PlanRunner runner = new(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock)
-            {
-                Keys = keys,
-                Earlier = known,
-            };
-            run = await runner.RunAsync(plan, events, cancellationToken);
+            run = await new PlanRunner(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock) { Keys = keys }
+                .RunAsync(plan, events, cancellationToken);
             if (run.Outcome == EtcdRunOutcome.Failed)
             {
                 return run;

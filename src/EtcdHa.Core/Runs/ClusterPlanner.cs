@@ -11,18 +11,12 @@ namespace EtcdHa.Core.Runs;
 
 /// <summary>A plan with what it was made of.</summary>
 /// <param name="Plan">Null when a host could not be looked at or is not fit: a plan that leaves out a host would be none.</param>
-/// <param name="LookedAt">The clock's time stamp before the first look.</param>
-internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberLook> Looks, long LookedAt);
+internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberLook> Looks);
 
 /// <summary>Makes plans from the staging folder, the hosts and the cluster, and writes nothing anywhere.</summary>
 internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, int throttleLimit, TimeProvider clock)
 {
     private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(3);
-
-    /// <summary>The same plan, made before the hosts were locked. Within three seconds its look at a host without an etcd still counts,
-    /// where the lock tells that no run came between; what would replace a CA or start an etcd has a look of its own anyway.</summary>
-    public Planned? Earlier { get; init; }
 
     /// <param name="events">Told what happens; hosts that fail are told to <see cref="RunEvents.HostFailed"/>, all of them.</param>
     /// <exception cref="EtcdCertificateException">What the staging folder holds is wrong or has expired; no host was asked.</exception>
@@ -33,8 +27,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
-        long lookedAt = clock.GetTimestamp();
-        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(request, hosts, throttleLimit, events, LookAsync, cancellationToken);
+        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(request, hosts, throttleLimit, events, cancellationToken);
         if (request.Topology.ClusterId is { } id && looks.Count == request.Topology.Members.Count && looks.All(l => l.Etcd.IsNone))
         {
             throw new EtcdTopologyException("ClusterIdOfNone", id, request.StagingPath) { Subject = request.Topology };
@@ -82,19 +75,13 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         EtcdPlan? plan = changes.Count < request.Members.Count
             ? null
             : Plan(request, staged, [.. looks.Select(l => changes[l])], decisions, now);
-        return new Planned(plan is null ? null : plan with { Warnings = warnings }, staged, looks, lookedAt);
+        return new Planned(plan is null ? null : plan with { Warnings = warnings }, staged, looks);
     }
 
     /// <summary>The part of a plan that is on the workstation; no host is connected to.</summary>
     /// <param name="request">What for; its topology has its token.</param>
     public static EtcdPlan PlanWorkstation(PlanRequest request, DateTimeOffset now)
         => Plan(request, Look(request, now), [], NoDecisions, now);
-
-    private Task<MemberLook> LookAsync(HostSession session, MemberSite site, CancellationToken cancellationToken)
-        => Earlier?.Looks.First(l => l.Member.Name == site.Member.Name) is { Etcd.IsNone: true } look
-            && clock.GetElapsedTime(Earlier.LookedAt) < Fresh && session.IsUntouchedSince(look.Answer)
-                ? Task.FromResult(look with { Site = site })
-                : PageProcedure.LookAsync(session, site, cancellationToken);
 
     private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
         => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, request.Settings.ExcludeCaKey, now, request.Keys);

@@ -42,7 +42,7 @@ internal sealed class MemberRunner(
             cancellationToken);
     }
 
-    // Hosts without an etcd that could be disturbed, each at its own pace. Those of a new cluster start once a majority is ready.
+    // Hosts without an etcd that could be disturbed: together, and together once more to start, as a new cluster needs a majority.
     // Returns the members that are to be done alone.
     private async Task<IReadOnlyList<EtcdMember>> TogetherAsync(
         EtcdPlan now, IReadOnlyList<MemberLook> looks, CancellationToken cancellationToken)
@@ -50,69 +50,39 @@ internal sealed class MemberRunner(
         var alone = new ConcurrentDictionary<string, bool>(
             request.Members.Where(m => recorder.OpenAt(m).Any(s => s.IsDisruptive)).Select(m => KeyValuePair.Create(m.Name, true)));
         bool isNew = alone.IsEmpty && !now.Hosts.Any(h => h.IsEtcdRunning);
-        EtcdMember[] members = [.. request.Members.Where(IsTogether)];
-        ILookup<bool, HostPhase> phases = PageProcedure.OnHosts.ToLookup(p => p.StartsEtcd);
-        StartGate gate = new(members.Length, isNew ? now.Quorum : members.Length);
-        Lazy<bool> mayStart = new(() => !isNew || HasMajority(now, phases[true]));
-        using SemaphoreSlim throttle = new(settings.ThrottleLimit);
-        await Task.WhenAll(members.Select(async member =>
+        foreach (IGrouping<bool, HostPhase> phases in PageProcedure.OnHosts.GroupBy(p => p.StartsEtcd))
         {
-            try
+            int all = request.Topology.Members.Count;
+            int ready = all - failures.Count;
+            if (phases.Key && isNew && ready < now.Quorum && request.Members.Count > 1)
             {
-                await TakeAsync(member, phases[false], looks.First(l => l.Member.Name == member.Name));
+                string reason = string.Create(
+                    CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {now.Quorum}");
+                recorder.GiveUp(recorder.Open.Where(s => phases.Any(p => p.Part == s.Phase)), reason);
+                break;
             }
-            finally
-            {
-                gate.Arrive(IsTogether(member));
-            }
 
-            await gate.Opened;
-            if (mayStart.Value && IsTogether(member))
-            {
-                // Whatever starts an etcd is decided on a look of its own.
-                await TakeAsync(member, phases[true], known: null);
-            }
-        }));
-        return [.. request.Members.Where(m => alone.ContainsKey(m.Name) && !failures.Has(m))];
-
-        bool IsTogether(EtcdMember member) => !failures.Has(member) && !alone.ContainsKey(member.Name);
-
-        Task<bool> TakeAsync(EtcdMember member, IEnumerable<HostPhase> some, MemberLook? known) => HostWork.TryAsync(
-            member,
-            Abandon,
-            async (_, token) =>
-            {
-                await throttle.WaitAsync(token);
-                try
+            await ClusterLook.ForEachHostAsync(
+                request.Members.Where(m => !failures.Has(m) && !alone.ContainsKey(m.Name)),
+                settings.ThrottleLimit,
+                failures.Events with { HostFailed = Abandon },
+                async (member, token) =>
                 {
-                    await PhasesAsync(member, some, isAlone: false, known, token);
-                }
-                catch (DisturbanceDeferredException)
-                {
-                    alone[member.Name] = true;
-                }
-                finally
-                {
-                    throttle.Release();
-                }
-            },
-            cancellationToken);
-    }
-
-    // Without one, what would have started an etcd is given up.
-    private bool HasMajority(EtcdPlan now, IEnumerable<HostPhase> starting)
-    {
-        int all = request.Topology.Members.Count;
-        int ready = all - failures.Count;
-        if (ready >= now.Quorum || request.Members.Count == 1)
-        {
-            return true;
+                    try
+                    {
+                        // Whatever starts an etcd is decided on a look of its own.
+                        MemberLook? known = phases.Key ? null : looks.First(l => l.Member.Name == member.Name);
+                        await PhasesAsync(member, phases, isAlone: false, known, token);
+                    }
+                    catch (DisturbanceDeferredException)
+                    {
+                        alone[member.Name] = true;
+                    }
+                },
+                cancellationToken);
         }
 
-        string reason = string.Create(
-            CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {now.Quorum}");
-        recorder.GiveUp(recorder.Open.Where(s => starting.Any(p => p.Part == s.Phase)), reason);
-        return false;
+        return [.. request.Members.Where(m => alone.ContainsKey(m.Name) && !failures.Has(m))];
     }
 
     // On a host without an etcd the next phase begins as soon as the one before only waits.

@@ -20,9 +20,6 @@ internal sealed class PlanRunner(
     /// <summary>Keys that were made beforehand; null: none.</summary>
     public KeyStock? Keys { get; init; }
 
-    /// <summary>As <see cref="ClusterPlanner.Earlier"/>; null: the plan was made at another time.</summary>
-    public Planned? Earlier { get; init; }
-
     /// <param name="plan">The plan. Steps that an earlier run of it did are not done again.</param>
     /// <param name="cancellationToken">Stops at the next safe point: never between two files of one part.</param>
     /// <returns>The run's record, also when hosts failed.</returns>
@@ -110,7 +107,7 @@ internal sealed class PlanRunner(
     {
         var failures = new HostFailures(events);
         PlanRequest request = RequestOf(run) with { Keys = Keys };
-        var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock) { Earlier = Earlier };
+        var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
         Planned planned = await planner.PlanAsync(request, failures.Events, cancellationToken);
         if (planned.Plan is not { } now)
         {

@@ -19,9 +19,10 @@ namespace EtcdHa.Commands;
 /// <para>A drop-in or KubeletConfiguration with settings of somebody's own is replaced, too: a warning names what the kubelet will no
 /// longer be given, and the file stays beside the new one, its name followed by the first digits of its hash, which systemd does not
 /// read.</para>
-/// <para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. When it
-/// does not stay up, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a time, the next one
-/// when the cluster is healthy.</para>
+/// <para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. It is up
+/// when it listens on its healthz port and its journal tells that its start is through, or else when it has run for three quarters of a
+/// second. When it does not get so far, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a
+/// time, the next one when the cluster is healthy.</para>
 /// </remarks>
 /// <example>
 /// <summary>Configure all hosts</summary>

@@ -15,7 +15,8 @@ namespace EtcdHa.Commands;
 /// does. A plan that was interrupted is run again and goes on where it was.</para>
 /// <para>Hosts are worked on together, and all members of a new cluster start together. Members that run already and would be restarted are
 /// taken one at a time, the leader last, the next one only when the cluster is healthy again. A host that fails is an error of its own; the
-/// others finish what still helps.</para>
+/// others finish what still helps. A host without an etcd gets its files and keys while its kubelet comes up, so also where that fails;
+/// Uninstall-EtcdMember takes them out of their place again.</para>
 /// <para>-WhatIf shows the plan and changes nothing. A plan that loses the quorum, such as a restart of a single member, is refused, unless
 /// -AllowQuorumLoss is given.</para>
 /// </remarks>

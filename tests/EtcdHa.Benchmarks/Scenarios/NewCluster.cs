@@ -97,12 +97,17 @@ internal static class NewCluster
     private static async IAsyncEnumerable<Row> AgainstPageAsync(
         Bench bench, string what, string algorithm, TimeSpan? roundTrip, double target)
     {
-        using LabCluster cluster = new(bench, 3, algorithm, roundTrip);
-        List<double>[] took = await Rounds.TakeAsync(
-            5, () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
-        yield return new($"Install-EtcdCluster, warm, {what}", took[2], "the floor", took[0]);
-        yield return new($"Install-EtcdCluster, warm, {what}", took[2], "the page", took[1]) { Target = WithKubeadm(target) };
-        await cluster.ResetAsync();
+        foreach (int members in (int[])[3, 5, 7])
+        {
+            using LabCluster cluster = new(bench, members, algorithm, roundTrip);
+            List<double>[] took = await Rounds.TakeAsync(
+                members == 3 ? 5 : 1,
+                () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
+            string name = $"Install-EtcdCluster, warm, {what}{(members == 3 ? "" : $", {members} members, once")}";
+            yield return new(name, took[2], "the floor", took[0]);
+            yield return new(name, took[2], "the page", took[1]) { Target = members == 3 ? WithKubeadm(target) : null };
+            await cluster.ResetAsync();
+        }
     }
 
     // With openssl in its place the page has less to do.

@@ -48,7 +48,9 @@ public sealed class GovernorTests
     [InlineData(1, null, true)]
     [InlineData(2, null, false)]
     [InlineData(1, "infra4", false)]
-    public async Task A_leadership_that_was_handed_over_is_no_unrest_and_anything_beside_it_is(uint terms, string? falls, bool isSteady)
+    [InlineData(1, null, false, "infra3")]
+    public async Task A_leadership_that_was_handed_over_is_no_unrest_and_anything_beside_it_is(
+        uint terms, string? falls, bool isSteady, string? usurper = null)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(5);
         await using ClusterHosts hosts = cluster.Connections();
@@ -56,7 +58,11 @@ public sealed class GovernorTests
         ulong term = 1;
         FakeHealth health = new()
         {
-            Moves = to => (term += terms) > 0 ? to : null,
+            Moves = to =>
+            {
+                term += terms;
+                return usurper ?? to;
+            },
             Says = row => row with { RaftTerm = term },
             IsHealthy = (_, member) => term == 1 || member.Name != falls,
         };

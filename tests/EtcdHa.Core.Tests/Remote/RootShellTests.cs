@@ -88,6 +88,40 @@ public sealed class RootShellTests
         },
         "MaxSessions 1");
 
+    [Theory]
+    [InlineData("2>/dev/null")]
+    [InlineData("2>&1")]
+    [InlineData("| tac | tac")]
+    public Task A_host_that_drops_merges_or_holds_back_a_stream_is_answered_all_the_same(string wrapper) => WithShellAsync(
+        async shell =>
+        {
+            for (int i = 0; i < 3; i++)
+            {
+                Assert.Contains("said", await RunAsync(shell, "echo said"), StringComparison.Ordinal);
+            }
+        },
+        $"ForceCommand sh -c \"$SSH_ORIGINAL_COMMAND\" {wrapper}");
+
+    [Fact]
+    public async Task A_shell_takes_no_script_after_five_seconds_whoever_sends_it()
+    {
+        await using LocalShellTransport host = new();
+        byte[] lines =
+        [
+            .. RemoteShellProtocol.EncodeTurn(Root("sleep 5"), "first", isFirst: true),
+            .. RemoteShellProtocol.EncodeTurn(Root(":"), "late", isFirst: false),
+        ];
+
+        SshExecResult result = await host.ExecuteAsync(RemoteShellProtocol.Command(new(), "first"), lines, Token);
+
+        Assert.EndsWith("first next\n", Encoding.UTF8.GetString(result.Output.Span), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public Task No_shell_waits_behind_a_password() => WithShellAsync(
+        async shell => Assert.Equal("", await RunAsync(shell, "timeout 20 cat <&3")),
+        sudo: new(EtcdSudoMode.Auto, new System.Net.NetworkCredential("", "secret").SecurePassword));
+
     [Fact]
     public async Task A_turn_ends_when_both_streams_have_said_the_last_word_however_it_is_cut()
     {
@@ -116,11 +150,11 @@ public sealed class RootShellTests
         }
     }
 
-    private static async Task WithShellAsync(Func<RemoteShell, Task> test, string config = "MaxSessions 10")
+    private static async Task WithShellAsync(Func<RemoteShell, Task> test, string config = "MaxSessions 10", RemoteSudo? sudo = null)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         await using TestSshd sshd = await TestSshd.StartAsync(config);
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
-        await test(new RemoteShell(transport, "host"));
+        await test(new RemoteShell(transport, "host", sudo));
     }
 }

@@ -180,17 +180,6 @@ internal sealed class TestCluster : IAsyncDisposable
         return await runner.RunAsync(plan, Events, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
     }
 
-    /// <summary>Plans and runs, with something done between the plan and the locks.</summary>
-    public async Task<EtcdRun?> InstallAsync(TimeProvider clock, Func<Task> ready)
-    {
-        await using ClusterHosts hosts = Connections();
-        HostRun run = TestHost.RunOf("20261126T104227Z-00000003");
-        using RunJournal journal = new(run, clock);
-        ClusterInstaller installer = new(hosts, run, journal, new FakeHealth(), Settings, clock) { Ready = _ => ready() };
-        return await installer.InstallAsync(
-            Request(), _ => Task.FromResult(true), checkHosts: false, Events, error => throw error, TestContext.Current.CancellationToken);
-    }
-
     /// <summary>Runs a plan that may end with an exception.</summary>
     public async Task TryRunAsync(EtcdPlan plan, IRunJournal journal)
     {

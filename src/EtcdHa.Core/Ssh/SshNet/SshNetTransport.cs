@@ -46,7 +46,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         try
         {
-            for (int refusals = 0; ;)
+            for (int refusals = 1, alone = 0; ; refusals++)
             {
                 SshException refused;
                 await _channels.WaitAsync(stop.Token);
@@ -65,7 +65,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
 
                 // What the host refused waits until another command has ended; when none runs there is nothing to wait for.
                 await _crowded.CancelAsync();
-                if (++refusals > MaximumRefusalsAlone && _channels.CurrentCount == MaximumCommands)
+                if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {
                     throw new EtcdSshException(refused, "SshChannelRefused", target.ToString()) { Subject = target.ToString() };
                 }
