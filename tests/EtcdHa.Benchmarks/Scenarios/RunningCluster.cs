@@ -3,6 +3,8 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>What is done with a cluster that runs.</summary>
 internal static class RunningCluster
 {
+    private const string SecondRun = NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw $_.Plan } }";
+
     public static async IAsyncEnumerable<Row> LooksAsync(Bench bench)
     {
         using LabCluster cluster = new(bench);
@@ -10,7 +12,7 @@ internal static class RunningCluster
         await bench.Warm.RunAsync($"$topology = {cluster.Topology}");
         List<double>[] took = await Rounds.TakeAsync(
             11,
-            () => bench.Warm.RunAsync($"if (($topology | {NewCluster.Install}).Outcome -ne 'Unchanged') {{ throw 'changed' }}"),
+            () => bench.Warm.RunAsync($"$topology | {SecondRun}"),
             () => bench.Warm.RunAsync("$topology | Get-EtcdPlan"));
         yield return new("second run, 0 changes", took[0]) { Target = 1000 };
         yield return new("plan", took[1]) { Target = 500 };
@@ -63,16 +65,17 @@ internal static class RunningCluster
             {
                 await cluster.DescribeAsync();
                 await Programs.RunAsync("cp", "", "-a", clusters[0].Staging, cluster.Staging);
+                await bench.Warm.RunAsync($"{cluster.Topology} | New-EtcdKubeadmConfig");
             }
 
-            foreach (string cmdlet in (string[])[NewCluster.Install, "Get-EtcdClusterStatus"])
+            foreach (string cmdlet in (string[])[SecondRun, "Get-EtcdClusterStatus"])
             {
                 foreach (int count in (int[])[1, 10, 100])
                 {
                     using Prompt prompt = await Prompt.StartAsync();
                     string topologies = string.Join("; ", clusters[..count].Select(c => c.Topology));
                     double took = await prompt.RunAsync($"{bench.Import}; & {{ {topologies} }} | {cmdlet}");
-                    string what = cmdlet == NewCluster.Install ? "second run" : cmdlet;
+                    string what = cmdlet == SecondRun ? "second run" : cmdlet;
                     yield return new($"{what} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}, once", [took]);
                     yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
                 }
