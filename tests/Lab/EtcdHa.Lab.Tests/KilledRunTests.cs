@@ -25,6 +25,11 @@ public sealed class KilledRunTests(OwnClusters clusters)
         var workstation = new Workstation(folder);
         var whole = new HashSet<string>(StringComparer.Ordinal);
         (int stopped, int released) = (0, 0);
+
+        // A batch that is through before the signal has come takes its other steps with it, and no run is killed at those.
+        using IDisposable slow = hosts[0].Plant(
+            """printf '#!/bin/sh\n[ "$2" != 8 ] || sleep 0.2\nexec /usr/bin/flock "$@"\n' | install /dev/stdin /usr/local/bin/flock""",
+            "rm -f /usr/local/bin/flock");
         for (int i = 0; ; i++)
         {
             Assert.True(i < 100, "There is no end of steps.");
