@@ -112,8 +112,8 @@ internal static class KnownHostsStore
 
     private static string ReadFile(string path)
     {
-        // Shared in every way: reading takes no lock, so it never waits for a writer nor makes one wait.
-        using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        // However it is shared, it cannot be opened while another connection adds its key.
+        using FileStream stream = OpenWhenFree(path, new() { Share = FileShare.ReadWrite | FileShare.Delete });
         return ReadText(stream, path);
     }
 
@@ -141,8 +141,13 @@ internal static class KnownHostsStore
             options.UnixCreateMode = PrivateFile;
         }
 
-        // FileShare.None is an advisory lock on Unix and a mandatory one on Windows: it holds between threads and processes,
-        // and a taken one fails at once instead of waiting.
+        return OpenWhenFree(path, options);
+    }
+
+    // FileShare.None is an advisory lock on Unix and a mandatory one on Windows: it holds between threads and processes,
+    // and a taken one fails at once instead of waiting.
+    private static FileStream OpenWhenFree(string path, FileStreamOptions options)
+    {
         for (int attempt = 1; ; attempt++)
         {
             try

@@ -171,6 +171,24 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
+    public async Task A_known_hosts_that_another_connection_is_adding_to_is_waited_for()
+    {
+        string known = fixture.Sshd.PathOf("held");
+        ResolvedSshTarget target = fixture.Sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew };
+        FileStream held = new(known, FileMode.Create, FileAccess.Write, FileShare.None);
+        Task freed = Blocking.Run(() =>
+        {
+            Thread.Sleep(300);
+            held.Dispose();
+        });
+
+        await using ISshTransport transport = await _connector.ConnectAsync(target, Token);
+
+        await freed;
+        Assert.Equal("Trusted", fixture.Sshd.Judge(known));
+    }
+
+    [Fact]
     public async Task AcceptNew_records_no_name_that_would_be_read_back_as_a_pattern()
     {
         TestSshd sshd = fixture.Sshd;
