@@ -71,8 +71,7 @@ internal sealed record EtcdProcess(
         """;
 
     /// <summary>Is answered when the host sees some etcd, within two seconds in any case. It proves nothing.</summary>
-    public static HostQuery Appearance { get; } = new("""
-        uptime() { read -r up rest < /proc/uptime; up=${up%.*}; }
+    public static HostQuery Appearance { get; } = new(PosixShell.Uptime + """
         uptime
         deadline=$((up + 2))
         while uptime; [ "$up" -lt "$deadline" ]; do

@@ -32,8 +32,7 @@ internal static class UnitRestart
 
         """;
 
-    private const string Wait = """
-        uptime() { read -r up rest < /proc/uptime; up=${up%.*}; }
+    private const string Wait = PosixShell.Uptime + """
         journal() { journalctl "$@" --since "@$since" --no-pager -q -o cat 2>/dev/null || :; }
         process() {
             shown=$(systemctl show -p MainPID -p SubState -- "$name")

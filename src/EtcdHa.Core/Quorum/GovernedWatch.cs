@@ -17,7 +17,7 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Any other host is asked just before the change.
+    // A host that may have an etcd is asked just before the change.
     public void Saw(HostAnswer answer) => _hasNoEtcd = answer.Of(_etcd).IsNone;
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)

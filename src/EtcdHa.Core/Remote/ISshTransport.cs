@@ -34,4 +34,8 @@ internal interface ISshTransport : IAsyncDisposable
 /// <summary>What a command left behind.</summary>
 /// <param name="ExitStatus">Exit status; null when a signal ended it or the host told none.</param>
 /// <param name="ExitSignal">The signal's name without SIG; null when it ended by itself.</param>
-internal sealed record SshExecResult(int? ExitStatus, string? ExitSignal, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput);
+internal sealed record SshExecResult(int? ExitStatus, string? ExitSignal, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
+{
+    /// <summary>True when the host told nothing of its end: the connection was lost.</summary>
+    public bool IsCut => ExitStatus is null && ExitSignal is null;
+}

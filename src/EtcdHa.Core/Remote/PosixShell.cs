@@ -6,6 +6,9 @@ internal static class PosixShell
     /// <summary>Defines <c>$newline</c>, for functions that split text without starting a program.</summary>
     public const string Newline = "newline='\n'\n";
 
+    /// <summary><c>uptime</c> sets <c>$up</c> to the whole seconds since the host's start: a clock that nobody sets.</summary>
+    public const string Uptime = "uptime() { read -r up rest < /proc/uptime; up=${up%.*}; }\n";
+
     /// <summary>Quotes a value so that a POSIX shell reads it as exactly one word with exactly these characters.</summary>
     /// <returns>
     /// The value itself when every character is safe; else in single quotes, a single quote written <c>'\''</c> (POSIX.1-2017, Shell

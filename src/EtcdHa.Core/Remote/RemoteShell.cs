@@ -143,7 +143,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         int? code = RemoteShellProtocol.Decode(result.Output.Span, marker, out ReadOnlySpan<byte> output);
         if (code is null)
         {
-            throw result.ExitStatus is null && result.ExitSignal is null
+            throw result.IsCut
                 ? ConnectionLost()
                 : new EtcdHostException("RemoteScriptKilled", host, script.Step, Ending(result)) { Subject = host };
         }
@@ -154,7 +154,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     private EtcdHaException NotBegun(SshExecResult result, RemoteScript script, string marker)
     {
-        if (result.ExitStatus is null && result.ExitSignal is null)
+        if (result.IsCut)
         {
             return ConnectionLost();
         }

@@ -36,16 +36,14 @@ internal static class RemoteShellProtocol
 
     // Each script has a process of its own, with its marker. Inputs that it has left unread are passed over, never run. After a frame that
     // did not come to its end nothing more is; nor after five seconds by the host's own clock, whatever became of the workstation.
-    private const string Turns = $$"""
+    private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do
-            read -r up line < /proc/uptime
-            up=${up%.*}
+            uptime
             [ "$up" -lt $((${began:=$up} + 5)) ] || exit 0
             marker=$(printf %s "$turn" | base64 -d)
             sh -c {{ReadFrame}} "$marker" || exit
             until read -r line || exit 0; [ "$line" = "$turn" ]; do :; done
-            line=
             printf '%s next\n' "$marker" >&2
             printf '%s next\n' "$marker"
         done

@@ -77,8 +77,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
 
         SshExecResult last = await _command;
-        bool hadEnded = turn > 1 && last is not { ExitStatus: null, ExitSignal: null }
-            && !RemoteShellProtocol.HasBegun(last.Output.Span, scriptMarker);
+        bool hadEnded = turn > 1 && !last.IsCut && !RemoteShellProtocol.HasBegun(last.Output.Span, scriptMarker);
         return hadEnded ? null : last;
     }
 

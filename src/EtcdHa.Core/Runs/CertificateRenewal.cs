@@ -68,15 +68,8 @@ internal sealed class CertificateRenewal(
         for (int i = 0; i < renewals.Count; i++)
         {
             EtcdMember member = renewals[i].Member;
-            try
+            if (!await HostWork.TryAsync(member, events.HostFailed, (_, token) => RenewOneAsync(renewals[i], token), cancellationToken))
             {
-                events.Progress(member, "Renewing certificates");
-                (await RenewAsync(renewals[i], cancellationToken)).ToList().ForEach(renewed);
-            }
-            catch (Exception e) when (!cancellationToken.IsCancellationRequested)
-            {
-                // A cancellation nobody asked for is a timeout that was not translated.
-                events.HostFailed(member, e is OperationCanceledException ? new TimeoutException(e.Message, e) : e);
                 foreach (EtcdMember other in renewals.Skip(i + 1).Select(r => r.Member))
                 {
                     events.HostFailed(other, new EtcdClusterException("MemberNotDisturbed", other, member.Name));
@@ -87,6 +80,12 @@ internal sealed class CertificateRenewal(
         }
 
         return true;
+
+        async Task RenewOneAsync(MemberRenewal renewal, CancellationToken token)
+        {
+            events.Progress(renewal.Member, "Renewing certificates");
+            (await RenewAsync(renewal, token)).ToList().ForEach(renewed);
+        }
     }
 
     /// <summary>Makes new keys and requests for a member whose CA's key is elsewhere; those that wait for their certificates

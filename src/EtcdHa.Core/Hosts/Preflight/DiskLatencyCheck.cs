@@ -22,7 +22,7 @@ internal static class DiskLatencyCheck
     /// time itself, so that the start of a program is not part of it. busybox has fsync in the place of fdatasync.
     /// </summary>
     /// <param name="isVerdictEnough">True: they are tried ten at a time first. Where each ten take under 10 ms, so does each one.</param>
-    public static string Script(EtcdTopology topology, bool isVerdictEnough = false) => PreflightFunctions.Nearest + $$"""
+    public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
         {{PosixShell.AtExit("rm -rf -- \"$probe\"")}}

@@ -14,7 +14,6 @@ public sealed class MemberRemoverTests
 
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(10);
 
-    // Other etcd processes of this machine are not the member's.
     // Directory and ports of its own: another test's etcd at the usual ones would count as this member's.
     private readonly EtcdTopology _topology =
         Samples.Page() with { DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}", ClientPort = 1379, PeerPort = 1380 };
