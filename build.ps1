@@ -72,6 +72,13 @@ function Get-Lab {
     'env', "ETCDHA_LAB_NETNS=$Name", "ETCDHA_LAB_STATE=/run/$Name", $lab
 }
 
+# On new hosts: a run that was killed leaves its lab's disks behind, with the fault that a test had planted just then.
+function Start-Lab {
+    param([string[]] $Command, [int] $HostCount)
+    Invoke-Program @Command down
+    Invoke-Program @Command up --hosts $HostCount
+}
+
 # xUnit's test projects are programs of their own.
 function Get-TestProgram {
     param([string] $Project)
@@ -100,8 +107,8 @@ function Invoke-Test {
         if (Test-LabPossible) {
             Invoke-Program $lab tools
             foreach ($lane in $lanes) {
-                $lane.Prefix = $prefix = Get-Lab $lane.Lab
-                Invoke-Program @prefix up --hosts 5
+                $lane.Prefix = Get-Lab $lane.Lab
+                Start-Lab $lane.Prefix -HostCount 5
             }
         }
         # What a lane does: its parts one after the other, each with its output and, at the end, what came of it.
@@ -230,7 +237,7 @@ function Invoke-Benchmark {
     $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll", '--scenarios'
     $own = Get-Lab etcdha-benchmark
     try {
-        Invoke-Program @own up --hosts 7
+        Start-Lab $own -HostCount 7
         Invoke-Program @own exec @runner "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" @Scenario
     }
     finally {
