@@ -27681,7 +27681,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Seldom needed: the lock of a run whose workstation or connection is lost expires by itself after 40 seconds. This is for a run that lives and hangs. That run notices before its next step and stops. A host on which a step still runs is refused: two runs would change it at once.</maml:para>
+      <maml:para>Seldom needed: the lock of a run whose workstation or connection is lost expires by itself after 40 seconds. This is for a run that lives and hangs. That run notices before its next step and stops. A step that still runs gets ten seconds to end. If it does not, the host is refused: two runs would change it at once.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>

@@ -16,7 +16,7 @@ internal static class HostRuns
     }
 
     /// <returns>Whose it was; null when it was nobody's.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: a step of that run still runs on the host.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: a step of that run goes on, or another run has the lock by now.</exception>
     public static async Task<EtcdRunJournal?> BreakLockAsync(HostSession session, CancellationToken cancellationToken)
     {
         RemoteOutput answer = await session.RunAsync("break the lock", HostLockScript.Break, Timeout, cancellationToken);

@@ -179,14 +179,17 @@ internal static class HostLockScript
 
         """;
 
-    /// <summary>Takes the lock away from whoever holds it, unless a step runs; prints whose it was.</summary>
+    /// <summary>Takes the lock away from whoever holds it now, unless a step runs for ten seconds more; prints whose it was.</summary>
     public const string Break = Functions + """
         [ -e "$lock" ] || exit 0
+        meant=$(field "$lock" run) || :
+        exec 8>>/run/etcdha/step
+        take 8 || busy=1
         open_mutex
+        [ -e "$lock" ] || exit 0
         now
-        flock -n /run/etcdha/step true || busy=1
         tell_holder
-        [ -z "${busy-}" ] || exit 90
+        [ -z "${busy-}" ] && [ "$(field "$lock" run)" = "$meant" ] || exit 90
         rm -f -- "$lock"
 
         """;

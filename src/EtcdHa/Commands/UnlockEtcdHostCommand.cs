@@ -6,8 +6,8 @@ namespace EtcdHa.Commands;
 /// <summary>Breaks the lock of hosts, so that another run can work on them before it expires.</summary>
 /// <remarks>
 /// <para>Seldom needed: the lock of a run whose workstation or connection is lost expires by itself after 40 seconds. This is for a run
-/// that lives and hangs. That run notices before its next step and stops. A host on which a step still runs is refused: two runs would
-/// change it at once.</para>
+/// that lives and hangs. That run notices before its next step and stops. A step that still runs gets ten seconds to end. If it does
+/// not, the host is refused: two runs would change it at once.</para>
 /// </remarks>
 /// <example>
 /// <summary>Break the lock of one host</summary>

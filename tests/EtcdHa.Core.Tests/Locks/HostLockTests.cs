@@ -204,6 +204,34 @@ public sealed class HostLockTests
         Assert.Equal("slept\n", host.Read("/etc/slept"));
     }
 
+    [Theory]
+    [InlineData("/usr/bin/dash")]
+    [InlineData("/usr/bin/busybox")]
+    public async Task A_lock_is_broken_behind_a_step_that_ends_soon_and_its_run_stops(string shell)
+    {
+        await using TestHost host = await TestHost.CreateAsync(shell);
+        await using HostSession first = await host.OpenAsync(First);
+
+        EtcdRunJournal? broken = await BreakDuringAsync(host, first, "sleep 2; [ -e /run/etcdha/lock ]");
+
+        Assert.Equal((First, false), (broken!.RunId, broken.IsStepRunning));
+        Assert.Equal("HostLockLost", (await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/a", "1"))).ErrorId);
+    }
+
+    [Theory]
+    [InlineData("for i in $(seq 100); do [ ! -e /etc/wake ] || break; sleep 0.5; done", First)]
+    [InlineData($"sleep 5; sed -i s/{First}/{Second}/ {Lock}", Second)]
+    public async Task A_lock_is_not_broken_under_a_step_that_goes_on_nor_when_another_run_has_got_it_meanwhile(string step, string holder)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using HostSession first = await host.OpenAsync(First);
+
+        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => BreakDuringAsync(host, first, step));
+
+        Assert.Equal(("HostLocked", holder), (error.ErrorId, error.Holder!.RunId));
+        Assert.True(File.Exists(host[Lock]));
+    }
+
     [Fact]
     public async Task A_heartbeat_keeps_the_lock_between_two_steps()
     {
@@ -420,6 +448,26 @@ public sealed class HostLockTests
     {
         await using HostSession session = await host.OpenAsync(null);
         return await HostRuns.ReadAsync(session, TestContext.Current.CancellationToken);
+    }
+
+    private static async Task<EtcdRunJournal?> BreakDuringAsync(TestHost host, HostSession holder, string script)
+    {
+        await using HostSession session = await host.OpenAsync(null);
+        Task<RemoteOutput> step = holder.ChangeAsync("wait", script, TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+        while (!step.IsCompleted && !File.Exists(host[Lock]))
+        {
+            await Task.Delay(20, TestContext.Current.CancellationToken);
+        }
+
+        try
+        {
+            return await HostRuns.BreakLockAsync(session, TestContext.Current.CancellationToken);
+        }
+        finally
+        {
+            host.Write("/etc/wake", "");
+            (await step).ThrowIfFailed();
+        }
     }
 
     private static async Task EventuallyAsync(Func<Task> attempt)
