@@ -50,7 +50,7 @@ internal static class TopologyStore
     /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
     /// <returns>False when it stays.</returns>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
-    public static bool Follow(string path, EtcdTopology wanted, EtcdMember changed) => Follow(path, old =>
+    public static bool Follow(string path, EtcdTopology wanted, EtcdMember changed) => Update(path, old =>
     {
         EtcdMember? same = old.Members.FirstOrDefault(m => m.Name == changed.Name)
             ?? old.Members.FirstOrDefault(m => m.Address == changed.Address);
@@ -73,7 +73,7 @@ internal static class TopologyStore
     /// <param name="wanted">The topology now.</param>
     /// <returns>False when it stays.</returns>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
-    public static bool FollowVersion(string path, EtcdTopology wanted) => Follow(path, old => old with
+    public static bool FollowVersion(string path, EtcdTopology wanted) => Update(path, old => old with
     {
         KubernetesVersion = wanted.KubernetesVersion,
         KubeadmApiVersion = wanted.KubeadmApiVersion,
@@ -86,7 +86,7 @@ internal static class TopologyStore
         ],
     });
 
-    private static bool Follow(string path, Func<EtcdTopology, EtcdTopology> change)
+    public static bool Update(string path, Func<EtcdTopology, EtcdTopology> change)
     {
         string text = WorkstationFile.Read(path);
         EtcdTopology old = TopologyFile.Read(text, path);

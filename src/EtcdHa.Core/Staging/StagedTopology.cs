@@ -69,7 +69,7 @@ internal static class StagedTopology
         folder.Files.WriteText(folder.TopologyPath, Text(topology));
     }
 
-    private static EtcdTopology? Find(string stagingPath)
+    public static EtcdTopology? Find(string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
         return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;

@@ -1,0 +1,33 @@
+using EtcdHa.Core.Files;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
+
+namespace EtcdHa.Core.Runs;
+
+/// <summary>Records a decision or a fact in both copies of a topology: the operator's file and the one in the staging folder.</summary>
+internal static class TopologyRecorder
+{
+    /// <summary>Applies one change to each copy that exists. Everything else in the copies stays as it is.</summary>
+    /// <param name="topology">The topology that the command works with.</param>
+    /// <param name="stagingPath">The staging folder, absolute.</param>
+    /// <param name="change">Sets the fields to record. It is called once for each copy.</param>
+    /// <param name="warn">Receives a warning if the operator's file cannot be updated. The cluster has changed by then, so the command
+    /// continues.</param>
+    /// <returns>The topology with the change.</returns>
+    /// <exception cref="EtcdStagingException">The staging folder cannot be written.</exception>
+    public static EtcdTopology Record(
+        EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    {
+        if (StagedTopology.Find(stagingPath) is { } staged)
+        {
+            StagedTopology.Write(change(staged), stagingPath);
+        }
+
+        if (topology.Path is { } path && path != new StagingFolder(stagingPath).TopologyPath && !TopologyStore.Update(path, change))
+        {
+            warn($"{path} could not be updated. Refresh it from the hosts: {RefreshCommand.For(topology, stagingPath)}");
+        }
+
+        return change(topology);
+    }
+}
