@@ -221,6 +221,9 @@ function Invoke-Lab {
     if (-not (Test-LabPossible)) { throw 'The lab makes hosts of its own: it needs Linux and root. For your own hosts see README.md, "Your own three hosts".' }
     Invoke-Build
     Invoke-Program $lab up
+    # A cluster is bootstrapped once, so new hosts need a new staging folder.
+    $hasData = 'infra0', 'infra1', 'infra2' | Where-Object { & $lab ssh $_ sudo test -d /var/lib/etcd/member; $LASTEXITCODE -eq 0 }
+    if (-not $hasData -and (Test-Path "$root/output/lab-staging")) { Remove-Item "$root/output/lab-staging" -Recurse -Force }
     Invoke-Program $lab pwsh -NoProfile -Command "& '$root/examples/Build-EtcdCluster.ps1' `$env:ETCDHA_LAB_TOPOLOGY '$root/output/lab-staging'"
     @'
 

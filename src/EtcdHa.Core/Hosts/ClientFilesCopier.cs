@@ -1,4 +1,8 @@
+using System.Text;
+using EtcdHa.Core.Hosts.Certificates;
+using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Hosts;
 
@@ -12,6 +16,7 @@ internal static class ClientFilesCopier
         HostSession session, EtcdTopology topology, StagedClient client, string certificatesDirectory, bool replaceAuthority,
         StepTools tools, CancellationToken cancellationToken)
     {
+        await RefuseOlderAsync(session, topology, client, certificatesDirectory, cancellationToken);
         string[] paths = [.. client.Files.Select(file => UnixPath.Join(certificatesDirectory, file.RelativePath))];
         EtcdStepResult[] results = await PlaceAsync(
             session, client.Files, certificatesDirectory, replaceAuthority, tools, cancellationToken);
@@ -43,5 +48,26 @@ internal static class ClientFilesCopier
         var refusal = new EtcdHostException("ClientAuthorityDiffers", session.HostName, authority) { Subject = session.HostName };
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, authority, replaceAuthority ? null : refusal);
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
+    }
+
+    // The cluster guard inspects only the members' hosts, so its rule for certificates is applied to this host here. Each member has a
+    // client certificate of its own; the host may have any of those, and only one that the staging folder does not know can be newer.
+    private static async Task RefuseOlderAsync(
+        HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
+    {
+        const string Name = KubeadmCertificates.ApiServerClientName;
+        IReadOnlyDictionary<string, PlacedCertificate> found = await session.AskAsync(
+            PlacedCertificate.Query(directory, [Name]), cancellationToken);
+        var staged = new PlacedCertificate(Encoding.UTF8.GetString(client.Files[1].Content.Span), client.WrittenAt);
+        var stagedCa = new PlacedCertificate(Encoding.UTF8.GetString(client.Files[0].Content.Span), client.WrittenAt);
+        if (found.TryGetValue(Name, out PlacedCertificate? placed) && !client.Known.Contains(placed.Document?.Sha256)
+            && placed.Supersedes(staged, stagedCa, topology.CertificateValidity, DateTimeOffset.UtcNow))
+        {
+            string refresh = RefreshCommand.For(topology, client.StagingPath);
+            throw new EtcdClusterException("LocalStateStale", $"{session.HostName} has a newer {Name} certificate", refresh)
+            {
+                Subject = session.HostName,
+            };
+        }
     }
 }

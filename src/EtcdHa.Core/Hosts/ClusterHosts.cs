@@ -11,7 +11,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<HostSession>>> _sessions = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _closing = new();
+    private readonly ConcurrentDictionary<string, EtcdHaException> _unreported = new(StringComparer.Ordinal);
     private HostRun? _run;
+
+    /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
+    public IHostGuard? Guard { get; set; }
 
     public ResolvedSshTarget TargetOf(EtcdMember member) => resolve(member);
 
@@ -33,6 +37,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <exception cref="EtcdSshException">The host cannot be reached, its key is refused, or it refuses the login.</exception>
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
+        ThrowIfUnusable(member);
         Lazy<Task<HostSession>> opening = _sessions.GetOrAdd(
             member.Name, _ => new(() => HostSession.OpenAsync(connector, resolve(member), _run, _closing.Token)));
         try
@@ -45,6 +50,50 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
             throw;
         }
     }
+
+    /// <summary>Queries a host ahead of a command's own work; null if that fails. The next <see cref="OpenAsync"/> throws the error, so the
+    /// command reports it without a second timeout or a second failed login.</summary>
+    public async Task<T?> InspectAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return await (await OpenAsync(member, cancellationToken)).AskAsync(query, cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            _unreported[member.Name] = e;
+            return null;
+        }
+    }
+
+    /// <summary>Throws the error of a host that belongs to another cluster, or the error that <see cref="InspectAsync"/> met.</summary>
+    public void ThrowIfUnusable(EtcdMember member)
+    {
+        if (_unreported.TryRemove(member.Name, out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
+        {
+            throw error;
+        }
+    }
+
+    public bool IsForeign(EtcdMember member) => Guard?.RefusalOf(NameOf(member)) is not null;
+
+    public bool IsConnected(EtcdMember member)
+        => _sessions.TryGetValue(member.Name, out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
+
+    /// <summary>Runs a short script that changes every connected host. A host whose connection has been lost is skipped.</summary>
+    public Task ChangeConnectedAsync(string what, string script, CancellationToken cancellationToken)
+        => Task.WhenAll(Open.Select(async session =>
+        {
+            try
+            {
+                (await session.ChangeAsync(what, script, TimeSpan.FromSeconds(30), cancellationToken)).ThrowIfNotWritten();
+            }
+            catch (EtcdSshException)
+            {
+                // The other hosts have the change.
+            }
+        }));
 
     /// <summary>Another use of a host's login: a port that only the host reaches is reached through it.</summary>
     /// <exception cref="EtcdSshException">As <see cref="OpenAsync"/>.</exception>

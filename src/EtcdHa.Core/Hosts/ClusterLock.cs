@@ -15,6 +15,7 @@ internal static class ClusterLock
         {
             await Task.WhenAll(members.Take(1).Select(LockAsync));
             await Task.WhenAll(members.Skip(1).Select(LockAsync));
+            await (hosts.Guard?.LockedAsync(cancellationToken) ?? Task.CompletedTask);
         }
         catch
         {
@@ -35,7 +36,7 @@ internal static class ClusterLock
     public static async Task<int> AcquireReachableAsync(
         ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
-        EtcdMember?[] reached = await Task.WhenAll(members.Select(async member =>
+        EtcdMember?[] reached = await Task.WhenAll(members.Where(m => !hosts.IsForeign(m)).Select(async member =>
         {
             try
             {

@@ -1,3 +1,4 @@
+using System.Text;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
 
@@ -22,7 +23,7 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
 
     private HostStep[] Steps() =>
     [
-        new FileStep(MemberSteps.KubeadmConfigPath, expected.KubeadmConfig ?? default, HostStep.SshUserOwner, MemberSteps.FileMode, "~"),
+        MemberSteps.KubeadmConfig(Encoding.UTF8.GetString(expected.KubeadmConfig.GetValueOrDefault().Span)),
         new DirectoryStep(_root, MemberSteps.DirectoryMode, Enforce: true),
         new DirectoryStep(UnixPath.Join(_root, "etcd"), MemberSteps.DirectoryMode, Enforce: true),
         .. MemberSteps.RootFiles(_root, _names.Select(name => new StagedFile(name, default))),
@@ -102,7 +103,7 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
     }
 
     private IEnumerable<FileFinding> ConfigFindings(FileStep file, PathState found) =>
-        expected.KubeadmConfig is null || found.Sha256 == file.Sha256
+        expected.KubeadmConfig is null || file.Matches(found.Sha256)
         ? []
         : [new(FileFindingKind.Content, "the topology's kubeadm configuration", "content differs from the staging folder's")];
 

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Hosts.DataDirectory;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.StaticPods;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Hosts;
 
@@ -78,8 +79,9 @@ internal static class StaticPodInstaller
             throw new EtcdHostException("EtcdMemberStopped", site.HostName, site.Member) { Subject = site.Member };
         }
 
-        string wanted = FoundingFlags.Keep(
-            site.Topology, manifest ?? EtcdManifest.Write(site.Topology, site.Member), answer.Of(HostEtcd.ManifestQuery));
+        string desired = InitialClusterState.For(site.Topology, manifest ?? EtcdManifest.Write(site.Topology, site.Member));
+        string kept = FoundingFlags.Keep(site.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
+        string wanted = site.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
         return StaleData.Decide(
             site, StepComparer.Compare(MemberSteps.StaticPod(site.Topology, site.Member, wanted), answer.State), answer);
     }

@@ -58,6 +58,12 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
 
     /// <summary>SHA-256 of the content in lower-case hex.</summary>
     public string Sha256 => Sha256Sum.Of(Content.Span);
+
+    /// <summary>SHA-256 of another content that is as good as this one and is left in place; null if there is none.</summary>
+    public string? EquivalentSha256 { get; init; }
+
+    /// <summary>Whether a file with this SHA-256 needs no change of its content.</summary>
+    public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 
 /// <summary>A file whose content is made in the same run: a plan knows all about it but its bytes. It is compared, never applied.</summary>

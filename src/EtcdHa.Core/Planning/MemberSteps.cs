@@ -69,7 +69,7 @@ internal static class MemberSteps
         string root = topology.CertificatesDirectory;
         return
         [
-            KubeadmConfig(kubeadmConfig),
+            KubeadmConfig(InitialClusterState.For(topology, kubeadmConfig)),
             new DirectoryStep(UnixPath.Parent(root), DirectoryMode, Enforce: false),
             new DirectoryStep(root, DirectoryMode, Enforce: true),
             new DirectoryStep(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true),
@@ -82,7 +82,10 @@ internal static class MemberSteps
 
     /// <summary>kubeadmcfg.yaml in its place.</summary>
     internal static FileStep KubeadmConfig(string text)
-        => new(KubeadmConfigPath, Utf8(text), HostStep.SshUserOwner, FileMode, "~");
+        => new(KubeadmConfigPath, Utf8(text), HostStep.SshUserOwner, FileMode, "~")
+        {
+            EquivalentSha256 = Sha256Sum.Of(Utf8(InitialClusterState.Opposite(text))),
+        };
 
     /// <summary>Files of root's below a directory that is there: keys 0600, others 0644.</summary>
     internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files) => files.Select(file => new FileStep(

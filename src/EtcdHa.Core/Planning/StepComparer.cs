@@ -13,7 +13,9 @@ internal static class StepComparer
             changes.Add(step switch
             {
                 DirectoryStep directory => Compare(directory, state),
-                FileStep file => Compare(file, file.Path, file.Owner, file.Mode, state, file.Sha256),
+                FileStep file => Compare(
+                    file, file.Path, file.Owner, file.Mode, state,
+                    state.Paths[file.Path].Sha256 is var found && file.Matches(found) ? found : file.Sha256),
                 PendingFileStep file => Compare(file, file.Path, file.Owner, file.Mode, state, null),
                 MoveAsideStep => new StepChange(step, step.Target, null, EtcdChange.Unchanged, ""),
                 UnitStep unit => Compare(unit, state, changes),

@@ -3,6 +3,7 @@ using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.StaticPods;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Procedures;
 
@@ -81,7 +82,7 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
             {
                 null => [Row(Manifest, change.Path, "a pod that runs etcd", "not such a manifest")],
                 [] => [Row(Manifest, change.Path, "the topology's manifest", TextDiff.Unified(found, _manifest).TrimEnd('\n'))],
-                { } named => named.Select(d => Row(
+                { } named => named.Where(IsDrift).Select(d => Row(
                     d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag,
                     d.Name, d.Expected, d.Actual)),
             };
@@ -139,9 +140,11 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
         finding.Actual,
         finding.Kind == FileFindingKind.Unexpected && !StagedFile.IsKeyPath(path) ? EtcdCheckSeverity.Warning : EtcdCheckSeverity.Error);
 
+    private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
+
     // Where the manifest is right and the process is not, the kubelet did not restart it.
     private IEnumerable<EtcdDifference> OfProcess() => look.Etcd.Own is [{ } process, ..]
-        ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments)
+        ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
             .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))
         : [Row(EtcdDifferenceKind.Process, "etcd", Running, "not running")];
 }

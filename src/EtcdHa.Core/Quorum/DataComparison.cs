@@ -19,7 +19,7 @@ internal static class DataComparison
             rows = await AskAsync(health, view, newest.Min(r => r.Revision) ?? 0, cancellationToken);
             if (rows.Where(r => r.Hash is not null).DistinctBy(r => r.CompactRevision).Count() <= 1)
             {
-                return Judge(rows);
+                return await WithRevisionsAsync(health, view, Judge(rows), newest, cancellationToken);
             }
         }
 
@@ -60,6 +60,32 @@ internal static class DataComparison
             ? CheckAsync(health, view, warn, cancellationToken)
             : Task.CompletedTask;
 
+    /// <summary>Compares members that have just started on their own data with the others. Members that are not healthy are skipped, and
+    /// so is a cluster with several versions of etcd, because those compute different hashes.</summary>
+    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
+    public static async Task CheckStartedAsync(
+        IClusterHealth health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        EtcdQuorumMember[] healthy = [.. view.Quorum.Members.Where(ClusterView.Works)];
+        if (healthy.Length < 2 || healthy.DistinctBy(m => m.Health?.Version).Count() > 1)
+        {
+            return;
+        }
+
+        IEnumerable<EtcdDataComparison> rows = (await CompareAsync(health, view, cancellationToken))
+            .Where(row => healthy.Any(m => m.Name == row.Name) && started.Any(m => m.Name == row.Member?.Name));
+        foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Same))
+        {
+            warn(row.State == EtcdDataState.Unknown
+                ? $"{row.Name}: the data could not be compared with the other members' ({row.Reason}). Run Compare-EtcdData."
+                : throw new EtcdClusterException("EtcdDataDiffers", view.Quorum.Topology, $"{row.Name}: {row.Finding}")
+                {
+                    Subject = view.Quorum.Topology,
+                });
+        }
+    }
+
     /// <summary>The disturbance with what <see cref="QuorumRule"/> must know of the data: for a removal under the alarm CORRUPT, whose
     /// is odd.</summary>
     public static async Task<Disturbance> WithOddOnesAsync(
@@ -74,6 +100,35 @@ internal static class DataComparison
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.Undecided);
         return disturbance with { OddOnes = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
+    }
+
+    // Equal hashes at the lowest revision prove nothing if a member never gets the later ones, as in an empty cluster with the same ID.
+    // After a linearizable read a member has every revision that any member had before the read.
+    private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
+        IClusterHealth health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
+        CancellationToken cancellationToken)
+    {
+        long? highest = newest.Max(r => r.Revision);
+        if (!newest.Any(r => r.Revision < highest))
+        {
+            return rows;
+        }
+
+        IReadOnlyList<EtcdEndpointHealth> reads = await health.CheckAsync(view.Quorum.Topology, cancellationToken);
+        string[] behind =
+        [
+            .. (await AskAsync(health, view, 0, cancellationToken))
+                .Where(r => r.Revision < highest && reads.Any(read => read.Member == r.Member && read.HasQuorum == true))
+                .Select(r => r.Name),
+        ];
+
+        // A majority that lacks revisions is not trusted: the member that has them may hold the only good copy.
+        bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
+        return behind.Length == 0 ? rows
+            : [.. rows.Select(r => r.Hash is null ? r
+                : !isMinority ? r with { State = EtcdDataState.Undecided }
+                : behind.Contains(r.Name) ? r with { State = EtcdDataState.Differs }
+                : r)];
     }
 
     // Most of all members: one that did not answer may be on either side.

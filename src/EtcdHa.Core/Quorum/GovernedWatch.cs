@@ -15,6 +15,9 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
     private Passage? _passage;
     private bool _hasNoEtcd;
 
+    /// <summary>True if a manifest was placed for a member that did not run and has data.</summary>
+    public bool HasStartedOnData { get; private set; }
+
     public IEnumerable<HostQuery> Queries => [_etcd];
 
     // A host that may have an etcd is asked just before the change.
@@ -25,6 +28,8 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
         if (!_hasNoEtcd && changes.Where(Disturbs).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.AskAsync(_etcd, cancellationToken);
+            HasStartedOnData |= change.Step.Effect == StepEffect.RestartsEtcd
+                && host is { MayRun: false, IsKubeletRunning: true, DataIds: not null };
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
             {
                 _passage = governor is null

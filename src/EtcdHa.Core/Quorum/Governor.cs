@@ -317,18 +317,20 @@ internal sealed class Governor(
         // What was seen before the disturbance does not tell that the cluster is steady after it.
         _watch.Forget();
 
-        // Where the quorum is lost, a member can start, and serves only once others do.
-        bool canServe = passage.Reason is not (EtcdQuorumReason.QuorumIsLost or EtcdQuorumReason.NothingRuns);
         try
         {
-            if (passage.RestartsEtcd && (canServe || passage.Before.Own.Count > 0))
+            if (passage.RestartsEtcd && (passage.CanServe || passage.Before.Own.Count > 0))
             {
                 await AwaitRestartAsync(passage.Member, passage.Before, cancellationToken);
             }
 
-            if (canServe)
+            if (passage.CanServe)
             {
-                await AwaitServiceAsync(passage.View!, passage.Member, cancellationToken);
+                ClusterView view = await AwaitServiceAsync(passage.View!, passage.Member, cancellationToken);
+                if (passage.RestartsEtcd)
+                {
+                    await DataComparison.CheckStartedAsync(health, view, [passage.Member], log.Warning, cancellationToken);
+                }
             }
         }
         catch (EtcdTimeoutException e) when (passage is
@@ -342,6 +344,31 @@ internal sealed class Governor(
             }
 
             throw;
+        }
+    }
+
+    /// <summary>Waits until the etcd of a member that was restarted runs. Without a quorum a member cannot be healthy, so its process must
+    /// then stay up for the stability period: an etcd in a crash loop also runs for a moment.</summary>
+    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    public async Task<EtcdProcess> AwaitProcessAsync(Passage passage, CancellationToken cancellationToken)
+    {
+        TimeSpan limit = settings.Health < settings.Restart ? settings.Health : settings.Restart;
+        TimeSpan steady = passage.CanServe ? TimeSpan.Zero : settings.Steady;
+        (EtcdProcess? Process, long Since) seen = (null, 0);
+        for (long start = clock.GetTimestamp(); ; await Task.Delay(settings.Pause, clock, cancellationToken))
+        {
+            EtcdProcess? now = (await SeeAsync(passage.Member, cancellationToken)).Own is [{ } own, ..] ? own : null;
+            seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
+            if (now is not null && clock.GetElapsedTime(seen.Since) >= steady)
+            {
+                return now;
+            }
+
+            if (clock.GetElapsedTime(start) >= limit + steady)
+            {
+                string said = await _reasons.LogAsync(topology, passage.Member, cancellationToken);
+                throw NotBack(passage.Member, limit, said.Length > 0 ? said : "it does not keep running");
+            }
         }
     }
 
@@ -462,7 +489,7 @@ internal sealed class Governor(
 
     // What was done is tried for as long as a cluster must be steady: a manifest that does not do may show it only once etcd is written to,
     // and a kubelet ends what it does not find in its folder some seconds after its start.
-    private async Task AwaitServiceAsync(
+    private async Task<ClusterView> AwaitServiceAsync(
         ClusterView before, EtcdMember member, CancellationToken cancellationToken, bool isOldManifest = false)
     {
         TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.Steady;
@@ -486,7 +513,7 @@ internal sealed class Governor(
 
             if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.SteadyFor >= steady)
             {
-                return;
+                return now;
             }
 
             if (clock.GetElapsedTime(start) >= settings.Health + steady)

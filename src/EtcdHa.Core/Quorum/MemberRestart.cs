@@ -40,7 +40,7 @@ internal static class MemberRestart
 
         await EndAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
         await governor.LeaveAsync(passage, cancellationToken);
-        HostEtcd after = await governor.SeeAsync(member, cancellationToken);
+        EtcdProcess after = await governor.AwaitProcessAsync(passage, cancellationToken);
         return new EtcdMemberRestart
         {
             Topology = topology,
@@ -49,7 +49,7 @@ internal static class MemberRestart
             Status = EtcdChange.Restarted,
             Steps = [change.ToResult()],
             Duration = session.Elapsed,
-            ProcessId = after.Own is [{ } now, ..] ? now.Id : 0,
+            ProcessId = after.Id,
         };
     }
 

@@ -15,6 +15,9 @@ internal sealed record Passage(EtcdMember Member, HostEtcd Before, StepChange Ch
     /// <summary>Why it was allowed.</summary>
     public EtcdQuorumReason Reason { get; init; }
 
+    /// <summary>False if the cluster had no quorum: the member can then start, but it is healthy only when enough others run.</summary>
+    public bool CanServe => Reason is not (EtcdQuorumReason.QuorumIsLost or EtcdQuorumReason.NothingRuns);
+
     /// <summary>True when the kubelet ends etcd and starts another one.</summary>
     public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd
         && !(Change is { HasOtherBytes: true, Step: FileStep file } && Before.Manifest is { } old

@@ -3,9 +3,11 @@ using System.Text;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Kubeadm;
+using EtcdHa.Core.Planning;
 using EtcdHa.Core.Procedures;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Releases;
+using EtcdHa.Core.StaticPods;
 
 namespace EtcdHa.Core.Runs;
 
@@ -45,10 +47,18 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health
         {
             byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, look.Member));
             var differences = new MemberDifferences(look, look.Site.Expected() with { KubeadmConfig = config }, clock.GetUtcNow());
-            rows.AddRange(PageProcedure.OnHosts.SelectMany(phase => phase.Compare(differences)));
-            if (digests.TryGetValue(look.Member.Name, out string? own) && own != most)
+            IEnumerable<EtcdDifference> own = PageProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
+            if (await UnfinishedUpgradeAsync(look, cancellationToken) is { } finish)
             {
-                rows.Add(differences.Row(EtcdDifferenceKind.Image, image, $"{most}, as on other hosts", own));
+                events.Warning($"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
+                    + $"To finish the upgrade, run {finish}. To roll it back, run Undo-EtcdUpdate.");
+                own = own.Where(row => !DependsOnVersion(row, look));
+            }
+
+            rows.AddRange(own);
+            if (digests.TryGetValue(look.Member.Name, out string? digest) && digest != most)
+            {
+                rows.Add(differences.Row(EtcdDifferenceKind.Image, image, $"{most}, as on other hosts", digest));
             }
 
             rows.AddRange(members.Where(m => m.Member.Name == look.Member.Name)
@@ -57,6 +67,25 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health
 
         return rows;
     }
+
+    // A member that an upgrade has held back is a state of that upgrade, not drift. Returns the command that finishes the upgrade.
+    private async Task<string?> UnfinishedUpgradeAsync(MemberLook look, CancellationToken cancellationToken)
+    {
+        if (look.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(look.Site.Topology))
+        {
+            return null;
+        }
+
+        HostSession session = await hosts.OpenAsync(look.Member, cancellationToken);
+        return (await session.AskAsync(OperationRecord.Query, cancellationToken)).GetValueOrDefault(OperationKind.Upgrade);
+    }
+
+    private static bool DependsOnVersion(EtcdDifference row, MemberLook look) => row.Kind switch
+    {
+        EtcdDifferenceKind.Image or EtcdDifferenceKind.Manifest or EtcdDifferenceKind.ManifestFlag => true,
+        EtcdDifferenceKind.Process => look.Etcd.Own.Count > 0,
+        _ => row.Kind == EtcdDifferenceKind.File && row.Target == look.State.Resolve(MemberSteps.KubeadmConfigPath),
+    };
 
     private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> AskAsync(
         EtcdTopology topology, CancellationToken cancellationToken)

@@ -99,10 +99,15 @@ internal sealed class ClusterInstaller(
         {
             failed(new EtcdTimeoutException("ClusterNotHealthy", settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
         }
+        else if (!plan.IsEmpty && planned.Looks.Any(look => look.Etcd is { MayRun: false, DataIds: not null }))
+        {
+            await CompareDataAsync(run.Topology, events, cancellationToken);
+        }
 
         string reason = wrong.Length > 0 ? "not every file is as wanted" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "";
         EtcdRun ended = run with
         {
+            Topology = TopologyRecorder.RecordFirstBuild(run.Topology, request.StagingPath, rows, events.Warning),
             EndedAt = clock.GetUtcNow(),
             Files = files,
             Health = rows,
@@ -116,6 +121,13 @@ internal sealed class ClusterInstaller(
         }
 
         return ended;
+    }
+
+    // A member that was started on existing data may have other data than its peers, and still answer as healthy.
+    private async Task CompareDataAsync(EtcdTopology topology, RunEvents events, CancellationToken cancellationToken)
+    {
+        ClusterView view = await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        await DataComparison.CheckStartedAsync(health, view, topology.Members, events.Warning, cancellationToken);
     }
 
     // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.

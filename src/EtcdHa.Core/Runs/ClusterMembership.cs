@@ -28,6 +28,11 @@ internal sealed class ClusterMembership(
     private readonly Governor _governor = new(
         request.Topology, hosts, health, settings.Governor, new OperationLog(events.Verbose, events.Warning), clock);
 
+    private bool _isRecorded;
+
+    /// <summary>The command that finishes this change if it is interrupted. It is recorded on the hosts before the first change.</summary>
+    public required string FinishCommand { get; init; }
+
     /// <summary>The ID of the member that changed; empty before.</summary>
     public string MemberId { get; private set; } = "";
 
@@ -131,7 +136,7 @@ internal sealed class ClusterMembership(
     public async Task<ClusterView?> RestartAsync(string id, CancellationToken cancellationToken)
     {
         MemberId = id;
-        var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock);
+        var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock) { Ready = LockAsync };
         return await InstallAsync(installer, checkHost: false, cancellationToken)
             ? await LookUntilAsync(Serves, cancellationToken) : null;
     }
@@ -189,12 +194,18 @@ internal sealed class ClusterMembership(
     {
         var options = new KubeletOptions { DropInPath = request.Settings.DropInPath, ConfigPath = request.Settings.ConfigPath };
         await LockAsync(cancellationToken);
+        if (hosts.IsForeign(Member))
+        {
+            events.Warning($"{hosts.NameOf(Member)} belongs to another cluster now and was not changed.");
+            return null;
+        }
+
         events.Progress(Member, "Moving its data aside");
         try
         {
             HostSession session = await hosts.OpenAsync(Member, cancellationToken);
             HostEtcd seen = await _governor.SeeAsync(Member, cancellationToken);
-            if (seen.Data.Owner == EtcdDataOwner.AnotherCluster && (isForGood || seen.MayRun))
+            if (seen.Data.Owner == EtcdDataOwner.AnotherCluster && isForGood)
             {
                 events.Warning($"{session.HostName} was left as it is: {seen.Data.Text}.");
                 return null;
@@ -260,6 +271,7 @@ internal sealed class ClusterMembership(
         {
             await RemoveAsync(id, onlyDead: true, cancellationToken);
             await ClearHostAsync(isForGood: false, cancellationToken);
+            await OperationRecord.EndAsync(hosts, OperationKind.MemberChange, cancellationToken);
             events.Warning($"{Member} never started, and was taken out again: the cluster goes on without it.");
         }
     }
@@ -340,10 +352,15 @@ internal sealed class ClusterMembership(
         }
     }
 
-    private Task LockAsync(CancellationToken cancellationToken)
+    private async Task LockAsync(CancellationToken cancellationToken)
     {
         hosts.Begin(hostRun);
-        return _governor.LockAsync([Member], cancellationToken);
+        await _governor.LockAsync([Member], cancellationToken);
+        if (!_isRecorded)
+        {
+            _isRecorded = true;
+            await OperationRecord.BeginAsync(hosts, OperationKind.MemberChange, FinishCommand, cancellationToken);
+        }
     }
 
     // etcd promotes from 90 % of the leader's index on, which may be far behind; and few entries may be much data.

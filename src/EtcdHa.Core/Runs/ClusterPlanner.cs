@@ -28,11 +28,6 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         DateTimeOffset now = clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
         IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(request, hosts, throttleLimit, events, cancellationToken);
-        if (request.Topology.ClusterId is { } id && looks.Count == request.Topology.Members.Count && looks.All(l => l.Etcd.IsNone))
-        {
-            throw new EtcdTopologyException("ClusterIdOfNone", id, request.StagingPath) { Subject = request.Topology };
-        }
-
         var warnings = new List<string>(staged.Warnings);
         var changes = new Dictionary<MemberLook, MemberChanges>(ReferenceEqualityComparer.Instance);
         foreach (MemberLook look in looks)

@@ -14,6 +14,9 @@ internal sealed class ClusterRemoval(
 {
     private readonly ConcurrentDictionary<string, MemberState> _found = new(StringComparer.Ordinal);
 
+    /// <summary>Members that are removed first. They have no data, and could bootstrap an empty cluster once the others stop.</summary>
+    public IReadOnlyList<EtcdMember> WithoutData { get; init; } = [];
+
     /// <summary>What the end of the members means for the cluster; null when none of them runs.</summary>
     public EtcdQuorumDecision? Effect { get; private set; }
 
@@ -71,13 +74,16 @@ internal sealed class ClusterRemoval(
         }
 
         var log = new OperationLog(events.Verbose, events.Warning);
-        await ClusterLook.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
+        await ClusterLook.ForEachHostAsync(members.Intersect(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
+        await ClusterLook.ForEachHostAsync(members.Except(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
+
+        async Task RemoveOneAsync(EtcdMember member, CancellationToken token)
         {
             events.Progress(member, "Removing");
             HostSession session = await hosts.OpenAsync(member, token);
             EtcdMemberRemoval removal = await MemberRemover.RemoveAsync(session, topology, _found[member.Name], wait, log, token);
             removed(removal with { QuorumEffect = removal.WasRunning ? EffectText : "" });
-        }, cancellationToken);
+        }
     }
 
     private async Task<EtcdMember[]> FindAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)

@@ -81,11 +81,12 @@ internal sealed class ClusterRestore(
             _wanted = Founded(InitialClusterToken.New(RandomNumberGenerator.GetBytes));
         }
 
-        if (Open.Length > 0)
+        if (Open.Length == 0)
         {
-            await RequireLossAsync(cancellationToken);
+            return $"Finish the interrupted restore from {source}: start the members and clean up. No data is replaced";
         }
 
+        await RequireLossAsync(cancellationToken);
         return $"Restore the cluster on {string.Join(", ", Members.Select(m => m.Name))} from {source}; what each has now is moved aside"
             + (missing.Length > 0 ? $"; {string.Join(", ", missing.Select(m => m.Name))} is to be repaired later" : "")
             + (marks.Length > 0 ? $" (goes on with a restore that was interrupted; {Open.Length} hosts are left)" : "");
@@ -110,9 +111,13 @@ internal sealed class ClusterRestore(
         RestoreRevisions revisions = Members.Select(MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
             ?? RestoreRevisions.After(await NewestKnownAsync(cancellationToken), clock.GetUtcNow());
         await PrepareAsync(open, revisions, mayKeepRevision, cancellationToken);
+
+        // Only a running member with data keeps members without data from bootstrapping an empty cluster. So they are disabled first.
+        await DisableAsync(open.Where(m => _found[m.Name].Data.Metadata is null), cancellationToken);
         if (_failures.Count == 0 && source.Survivor is { } survivor && open.Contains(survivor))
         {
             await ClearStopAsync(open, cancellationToken);
+            await DisableAsync(open.Where(m => m != survivor), cancellationToken);
             await ForEachAsync([survivor], "Ending its etcd", async (site, restorer, token) =>
             {
                 await StopAsync(survivor, token);
@@ -136,8 +141,15 @@ internal sealed class ClusterRestore(
             await StopAsync(site.Member, token);
             await restorer.PutAsync(token);
         }, cancellationToken);
+        bool hadStarted = open.Length == 0 && Members.Any(m => MarkOf(m) is { HasStarted: true });
         await ForEachAsync(Members, "Starting", (_, restorer, token) => restorer.MarkStartedAsync(token), cancellationToken);
-        return _failures.Count > 0 ? null : await StartAsync(revisions, cancellationToken);
+        EtcdClusterRestore? result = _failures.Count > 0 ? null : await StartAsync(revisions, cancellationToken);
+
+        // The cluster has been in use since the interrupted run, so it no longer holds just the restored data.
+        long written = hadStarted && result is { RestoredRevision: { } restored }
+            ? result.Revision - restored - (result.Revision >= revisions.First ? revisions.RaiseOf(source.Content?.Revision ?? restored) : 0)
+            : 0;
+        return written > 0 ? throw new EtcdClusterException("RestoreAlreadyFinished", _wanted, written) { Subject = _wanted } : result;
     }
 
     /// <summary>Proves that the cluster's own list has the members that were planned, as voters, and no others.</summary>
@@ -247,6 +259,9 @@ internal sealed class ClusterRestore(
             await _governor.ClearStopAsync(running, cancellationToken);
         }
     }
+
+    private Task DisableAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+        => ForEachAsync([.. members], "Disabling the member", (site, _, token) => StopAsync(site.Member, token), cancellationToken);
 
     private async Task StopAsync(EtcdMember member, CancellationToken cancellationToken)
     {

@@ -41,7 +41,7 @@ internal sealed class PlanRunner(
         };
 
         // Before any host is connected to: the topology says which hosts those are.
-        PlanDrift.Refuse(plan, ClusterPlanner.PlanWorkstation(RequestOf(run), clock.GetUtcNow()));
+        RequireCurrentOnWorkstation(plan, clock.GetUtcNow());
 
         // All hosts are connected to before any is locked, so that all that cannot be reached are told at once.
         var unreached = new HostFailures(events);
@@ -84,6 +84,11 @@ internal sealed class PlanRunner(
         }
     }
 
+    /// <summary>Refuses a plan whose steps on the workstation no longer match the staging folder. No host is connected to.</summary>
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>.</exception>
+    public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now) => PlanDrift.Refuse(
+        plan, ClusterPlanner.PlanWorkstation(RequestOf(plan, StagedTopology.Resolve(plan.Topology, plan.StagingPath)), now));
+
     private EtcdRun Ended(EtcdRun run, RunRecorder recorder, EtcdRunOutcome outcome, string reason)
         => run with { EndedAt = clock.GetUtcNow(), Outcome = outcome, Reason = reason, Steps = recorder.Results };
 
@@ -96,17 +101,17 @@ internal sealed class PlanRunner(
             : EtcdRunOutcome.Failed;
     }
 
-    private static PlanRequest RequestOf(EtcdRun run)
+    private static PlanRequest RequestOf(EtcdPlan plan, EtcdTopology topology)
     {
-        IEnumerable<EtcdMember> members = run.Plan.Hosts.Select(h => run.Topology.Members.First(m => m.Name == h.Member.Name));
-        return new(run.Topology, [.. members], run.StagingPath, run.Plan.Settings);
+        IEnumerable<EtcdMember> members = plan.Hosts.Select(h => topology.Members.First(m => m.Name == h.Member.Name));
+        return new(topology, [.. members], plan.StagingPath, plan.Settings);
     }
 
     // Returns why it did not complete; empty when it did.
     private async Task<string> StepsAsync(EtcdRun run, RunRecorder recorder, RunEvents events, CancellationToken cancellationToken)
     {
         var failures = new HostFailures(events);
-        PlanRequest request = RequestOf(run) with { Keys = Keys };
+        PlanRequest request = RequestOf(run.Plan, run.Topology) with { Keys = Keys };
         var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
         Planned planned = await planner.PlanAsync(request, failures.Events, cancellationToken);
         if (planned.Plan is not { } now)

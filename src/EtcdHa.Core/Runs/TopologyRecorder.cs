@@ -30,4 +30,25 @@ internal static class TopologyRecorder
 
         return change(topology);
     }
+
+    /// <summary>Records that the cluster has been bootstrapped. A copy that has a cluster ID already keeps it.</summary>
+    /// <inheritdoc cref="Record"/>
+    public static EtcdTopology RecordClusterId(EtcdTopology topology, string stagingPath, string clusterId, Action<string> warn)
+        => Record(topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId }, warn);
+
+    /// <summary>Records the cluster ID if a health check shows that the staging folder's first build has a quorum.</summary>
+    /// <inheritdoc cref="Record"/>
+    public static EtcdTopology RecordFirstBuild(
+        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn)
+    {
+        if (topology.ClusterId is not null || !EtcdIds.AreKnown(topology))
+        {
+            return topology;
+        }
+
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(topology));
+        return health.Any(row => row.HasQuorum == true && row.ClusterId == id) && StagedTopology.Find(stagingPath) is not null
+            ? RecordClusterId(topology, stagingPath, id, warn)
+            : topology;
+    }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using EtcdHa.Core.Hosts.Certificates;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
 
@@ -55,6 +56,10 @@ internal static class StagedMember
         ];
         return findings.Length == 0
             ? new StagedClient(stagingPath, member, files, CertificateChecks.NotAfterOf(certificate)!.Value)
+            {
+                WrittenAt = File.GetLastWriteTimeUtc(folder.CertificatePath(member, profile.Name)),
+                Known = [.. topology.Members.Select(m => ReadCertificate(folder, folder.CertificatePath(m, profile.Name))?.Document?.Sha256)],
+            }
             : throw new EtcdCertificateException(
                 "ClientFilesWrong", folder.CertificatesFolder(member), string.Join("; ", findings))
             {
@@ -101,6 +106,10 @@ internal static class StagedMember
             authority is null ? null : Sha256Sum.Of(authority),
             keys);
     }
+
+    /// <summary>A certificate file of the folder; null if it does not exist.</summary>
+    public static PlacedCertificate? ReadCertificate(StagingFolder folder, string path)
+        => folder.Files.ReadText(path) is { } pem ? new(pem, File.GetLastWriteTimeUtc(path)) : null;
 
     private static EtcdStagingException Missing(string path, string command, EtcdMember member)
         => new("StagingFileMissing", path, member.Name, command);

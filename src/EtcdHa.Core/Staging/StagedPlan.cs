@@ -1,6 +1,7 @@
 using EtcdHa.Core.Kubeadm;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Staging;
 
@@ -20,7 +21,9 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
+            // The cluster ID is recorded outside plans, so its absence alone is no reason for a step.
+            folder.Files.ReadText(folder.TopologyPath) == StagedTopology.Text(topology with { ClusterId = null }) ? null
+                : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
             .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
             authority is not null ? null
                 : new("Create certificate authority", null, folder.AuthorityCertificatePath, EtcdChange.Created, "absent, with a new key")
@@ -79,7 +82,7 @@ internal sealed record StagedPlan(
     private static WorkstationStep? Text(string action, EtcdMember? member, StagingFolder folder, string path, string after)
     {
         string? before = folder.Files.ReadText(path);
-        return before == after ? null
+        return InitialClusterState.AreEquivalent(after, before) ? null
             : new(
                 action, member, path,
                 before is null ? EtcdChange.Created : EtcdChange.Updated,

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Pki;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Staging;
 
@@ -96,7 +97,9 @@ internal sealed class StagingFolder
     public string HostFilePath(EtcdMember member, string name)
         => name == KubeadmCertificates.AuthorityKeyFile ? AuthorityKeyPath : Join(CertificatesFolder(member), name);
 
-    public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => Files.WriteText(KubeadmConfigPath(member), content);
+    /// <summary>Writes a member's configuration. One that differs only in <c>initial-cluster-state</c> is left as it is.</summary>
+    public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => Files.WriteText(
+        KubeadmConfigPath(member), ReadKubeadmConfig(member) is { } old && InitialClusterState.AreEquivalent(content, old) ? old : content);
 
     public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadText(KubeadmConfigPath(member));
 

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Topology;
+
 namespace EtcdHa.Core.StaticPods;
 
 /// <summary>The flags that etcd reads in a member's first start only: who its peers were then (etcd:
@@ -10,7 +12,10 @@ internal static class FoundingFlags
     /// change nothing. Clusters whose members changed have such.</summary>
     /// <param name="found">The manifest on its host; null: none.</param>
     public static string Keep(EtcdTopology topology, string wanted, string? found)
-        => topology.ClusterId is not null && found is not null && Rest(found).SequenceEqual(Rest(wanted)) ? found : wanted;
+        => found is not null
+            && (topology.ClusterId is null ? InitialClusterState.AreEquivalent(wanted, found) : Rest(found).SequenceEqual(Rest(wanted)))
+            ? found
+            : wanted;
 
     private static IEnumerable<string> Rest(string manifest)
         => manifest.Split('\n').Where(line => !line.StartsWith(Flags, StringComparison.Ordinal));

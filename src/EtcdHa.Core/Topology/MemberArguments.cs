@@ -27,7 +27,7 @@ internal static class MemberArguments
         List<EtcdNameValue> arguments =
         [
             new("initial-cluster", topology.InitialCluster()),
-            new("initial-cluster-state", topology.ClusterId is null ? "new" : "existing"),
+            new(InitialClusterState.Flag, topology.ClusterId is null ? InitialClusterState.New : InitialClusterState.Existing),
         ];
         if (topology.InitialClusterToken is string token)
         {

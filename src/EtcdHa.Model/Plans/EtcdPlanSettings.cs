@@ -24,6 +24,9 @@ public sealed record EtcdPlanSettings
     /// <summary>What is done about data of an earlier member.</summary>
     public EtcdStaleData StaleData { get; init; }
 
+    /// <summary>True: a manifest that still says <c>initial-cluster-state=new</c> is replaced, which restarts its member.</summary>
+    public bool DisableBootstrap { get; init; }
+
     /// <summary>True: the CA's key goes to no host.</summary>
     public bool ExcludeCaKey { get; init; }
 }

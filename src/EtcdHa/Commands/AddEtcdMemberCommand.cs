@@ -1,5 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Releases;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Topology;
@@ -41,6 +42,8 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Adding a member";
 
+    private protected override ClusterOperation? Operation => ClusterOperation.AddMember;
+
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         cluster.RequireWhole(MyInvocation.MyCommand.Name);
@@ -48,10 +51,12 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
         EtcdQuorum now = await LookAsync(cluster, added, cancellationToken);
         EtcdTopology wanted = Wanted(cluster, added, now);
         await using ClusterWork work = cluster.With(wanted, added.Name);
+        await cluster.Guard!.CheckNewHostAsync(work.Hosts, added, cancellationToken);
         string effect = $"Add it to {cluster.Topology}: {wanted.Members.Count} members, quorum {(wanted.Members.Count / 2) + 1}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{added} ({work.Hosts.NameOf(added)})", effect))
         {
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Joined, JoinAsync, cancellationToken);
+            string finish = $"Add-EtcdMember '{added.Name}={added.Address}'";
+            await ChangeAsync(work, wanted, EtcdMembershipStatus.Joined, finish, JoinAsync, cancellationToken);
         }
 
         async Task<ClusterView?> JoinAsync(ClusterMembership membership)

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Commands;
@@ -40,6 +41,8 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
     public int HealthTimeoutSec { get; set; } = 120;
 
     private protected override string Activity => "Clearing alarms";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

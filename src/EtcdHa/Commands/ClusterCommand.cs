@@ -32,6 +32,7 @@ public abstract class ClusterCommand : SshCommand
             {
                 await using var work = new ClusterWork(
                     topology, chosen, staging, ThrottleLimit, Activity, pipeline, connector, Targets);
+                await GuardAsync(work, cancellationToken);
                 await work.FinishAsync(RunAsync(work, cancellationToken));
             }
             catch (EtcdHaException e) when (clusters.Length > 1)

@@ -6,6 +6,7 @@ using EtcdHa.Core.Hosts.Certificates;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
@@ -40,9 +41,30 @@ internal sealed class ClusterWork(
 
     public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
 
+    /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
+    public ClusterGuard? Guard { get; private set; }
+
+    /// <summary>Passes the cluster guard. Afterwards <see cref="Topology"/> has the ID of a cluster that has been bootstrapped.</summary>
+    /// <param name="run">The run that completes the bookkeeping of earlier runs; null if nothing may be written, as with -WhatIf.</param>
+    /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
+    public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
+    {
+        Guard = new(topology, stagingPath, request, Hosts, () => Health(throughSsh: false), throttleLimit, TimeProvider.System);
+        await Guard.CheckAsync(cancellationToken);
+        if (run is not null)
+        {
+            await Guard.SettleAsync(RunOf(run.On(topology)), cancellationToken);
+        }
+
+        topology = Guard.Topology;
+    }
+
     /// <summary>The same cluster with another topology, for work on some of its members. It has connections of its own.</summary>
     public ClusterWork With(EtcdTopology wanted, params string[] names) => new(
-        wanted, [.. wanted.Members.Where(m => names.Contains(m.Name))], stagingPath, throttleLimit, activity, pipeline, connector, targets);
+        wanted, [.. wanted.Members.Where(m => names.Contains(m.Name))], stagingPath, throttleLimit, activity, pipeline, connector, targets)
+    {
+        Hosts = { Guard = Guard },
+    };
 
     /// <summary>Told what happens: verbose text, warnings, progress, and an error for a host that failed.</summary>
     public RunEvents Events => new()

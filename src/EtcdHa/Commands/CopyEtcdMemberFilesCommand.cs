@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
@@ -38,6 +39,8 @@ public sealed class CopyEtcdMemberFilesCommand : GovernedCommand
     public SwitchParameter Force { get; set; }
 
     private protected override string Activity => "Copying member files";
+
+    private protected override ClusterOperation? Operation => Force ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles;
     private protected override string Effect => "Copy kubeadmcfg.yaml and certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Commands;
@@ -28,6 +29,8 @@ namespace EtcdHa.Commands;
 public sealed class GetEtcdPlanCommand : PlanCommand
 {
     private protected override string Activity => "Planning";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Install;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -12,6 +12,7 @@ namespace EtcdHa.Commands;
 public abstract class GovernedCommand : HostCommand
 {
     private readonly ConcurrentQueue<MemberWork> _deferred = [];
+    private readonly ConcurrentQueue<MemberWork> _started = [];
 
     /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a
     /// step is refused.</summary>
@@ -31,7 +32,12 @@ public abstract class GovernedCommand : HostCommand
     {
         try
         {
-            await RunAsync(work, session, output, new GovernedWatch(null, session, work.Site(session)), cancellationToken);
+            var watch = new GovernedWatch(null, session, work.Site(session));
+            await RunAsync(work, session, output, watch, cancellationToken);
+            if (watch.HasStartedOnData)
+            {
+                _started.Enqueue(work);
+            }
         }
         catch (DisturbanceDeferredException)
         {
@@ -41,6 +47,7 @@ public abstract class GovernedCommand : HostCommand
 
     private protected sealed override async Task FinishAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
+        await CompareDataAsync(pipeline, cancellationToken);
         foreach (IGrouping<(EtcdTopology, string), MemberWork> group in _deferred.GroupBy(w => (w.Topology, w.StagingPath)))
         {
             (EtcdTopology topology, string staging) = group.Key;
@@ -49,7 +56,27 @@ public abstract class GovernedCommand : HostCommand
             {
                 await using var cluster = new ClusterWork(
                     topology, chosen, staging, ThrottleLimit, Activity, pipeline, Connector(pipeline), Targets);
+                await GuardAsync(cluster, cancellationToken);
                 await cluster.FinishAsync(RollAsync(cluster, cancellationToken));
+            });
+        }
+    }
+
+    // A member that was started on existing data may have other data than its peers, and still answer as healthy.
+    private async Task CompareDataAsync(IPipeline pipeline, CancellationToken cancellationToken)
+    {
+        foreach (IGrouping<(EtcdTopology Topology, string Staging), MemberWork> group in _started.GroupBy(w => (w.Topology, w.StagingPath)))
+        {
+            EtcdMember[] members = [.. group.Select(w => w.Member)];
+            await pipeline.AttemptAsync(group.Key.Topology, async () =>
+            {
+                await using var cluster = new ClusterWork(
+                    group.Key.Topology, members, group.Key.Staging, ThrottleLimit, Activity, pipeline, Connector(pipeline), Targets);
+                await using ClusterHealth health = cluster.Health(throughSsh: false);
+                ClusterView view = await MemberStop.AwaitAsync(
+                    cluster.Governor(health, ThisRun, new()), members, TimeSpan.FromSeconds(HealthTimeoutSec), TimeProvider.System,
+                    cancellationToken);
+                await DataComparison.CheckStartedAsync(health, view, members, pipeline.WriteWarning, cancellationToken);
             });
         }
     }

@@ -3,6 +3,7 @@ using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
@@ -23,6 +24,8 @@ public abstract class HostCommand : SshCommand
     {
         ISshConnector connector = Connector(pipeline);
         int succeeded = 0;
+        Dictionary<(EtcdTopology, string), Lazy<Task<ClusterWork?>>> guarded = members.GroupBy(w => (w.Topology, w.StagingPath))
+            .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => PassGuardAsync([.. group])));
         await HostFanOut.RunAsync(
             pipeline,
             Activity,
@@ -39,6 +42,13 @@ public abstract class HostCommand : SshCommand
                 }
 
                 output.Log.Verbose($"{work.Member}: {Reaching(target)}");
+                if (await guarded[(work.Topology, work.StagingPath)].Value is not { } cluster)
+                {
+                    return;
+                }
+
+                cluster.Hosts.ThrowIfUnusable(work.Member);
+                work = work with { Topology = cluster.Topology };
                 HostRun? run = Effect is null ? null : new HostRun(ThisRun.On(work.Topology), output.Log);
                 await using HostSession session = await HostSession.OpenAsync(
                     connector, target, run, token, output.Log);
@@ -60,6 +70,21 @@ public abstract class HostCommand : SshCommand
         if (Verdict(members.Count - succeeded) is { } verdict)
         {
             pipeline.WriteObject(verdict);
+        }
+
+        // The guard runs once for each cluster, when the first of its hosts is about to be connected to. Null: it has refused.
+        async Task<ClusterWork?> PassGuardAsync(MemberWork[] works)
+        {
+            await using var cluster = new ClusterWork(
+                works[0].Topology, [.. works.Select(w => w.Member)], works[0].StagingPath, ThrottleLimit, Activity, pipeline, connector,
+                Targets);
+            bool hasPassed = false;
+            await pipeline.AttemptAsync(cluster.Topology, async () =>
+            {
+                await GuardAsync(cluster, cancellationToken);
+                hasPassed = true;
+            });
+            return hasPassed ? cluster : null;
         }
     }
 

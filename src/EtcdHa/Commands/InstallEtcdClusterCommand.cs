@@ -1,3 +1,5 @@
+using EtcdHa.Core.Quorum.Safety;
+
 namespace EtcdHa.Commands;
 
 /// <summary>Brings a cluster to what its topology wants: plans, asks, checks the hosts, runs, checks every file, and waits until etcd is
@@ -46,6 +48,12 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
     [Parameter]
     public SwitchParameter SkipHostCheck { get; set; }
 
+    /// <summary>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes
+    /// new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself.
+    /// The switch has no effect in the first build.</summary>
+    [Parameter]
+    public SwitchParameter DisableBootstrap { get; set; }
+
     /// <summary>Asks nothing. What would stop the running cluster is refused all the same.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
@@ -55,6 +63,8 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     private protected override string Activity => "Installing the cluster";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Install;
 
     // With -Force nothing is asked, but -WhatIf and -Confirm still mean what they say.
     private protected override void Collect()
@@ -67,7 +77,8 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
     {
         Task<bool> MayRunAsync(EtcdPlan plan) => cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf, _asks);
         var run = new ClusterRun(cluster, ThisRun, TimeoutSec, HealthTimeoutSec, ThroughSsh, AllowQuorumLoss);
-        if (await run.InstallAsync(Settings, MayRunAsync, !SkipHostCheck, cancellationToken) is { } ended)
+        EtcdPlanSettings settings = Settings with { DisableBootstrap = DisableBootstrap };
+        if (await run.InstallAsync(settings, MayRunAsync, !SkipHostCheck, cancellationToken) is { } ended)
         {
             cluster.Pipeline.WriteObject(ended);
         }

@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Releases;
 
 namespace EtcdHa.Commands;
@@ -39,6 +40,8 @@ public sealed class InstallEtcdImageCommand : HostCommand
     public int TimeoutSec { get; set; } = 600;
 
     private protected override string Activity => "Pulling the etcd image";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Auxiliary;
     private protected override string Effect => "Pull the etcd image";
 
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);

@@ -3,6 +3,7 @@ using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Kubelet;
+using EtcdHa.Core.Quorum.Safety;
 
 namespace EtcdHa.Commands;
 
@@ -83,6 +84,8 @@ public sealed class InstallEtcdKubeletServiceCommand : GovernedCommand
     public int TimeoutSec { get; set; } = 30;
 
     private protected override string Activity => "Configuring the kubelet";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.ConfigureKubelet;
     private protected override string Effect => "Place the kubelet's drop-in and configuration, restart the kubelet when they changed";
 
     private protected override async Task RunAsync(

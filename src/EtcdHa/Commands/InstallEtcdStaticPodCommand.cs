@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
@@ -45,6 +46,8 @@ public sealed class InstallEtcdStaticPodCommand : GovernedCommand
     public SwitchParameter SkipFileCheck { get; set; }
 
     private protected override string Activity => "Installing the etcd static pod";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Install;
     private protected override string Effect => "Place the etcd static pod manifest";
 
     private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);

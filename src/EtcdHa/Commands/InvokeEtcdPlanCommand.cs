@@ -1,9 +1,12 @@
 using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Core.Locks;
+using EtcdHa.Core.Quorum.Safety;
+using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Config;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
@@ -112,7 +115,8 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
             await pipeline.AttemptAsync(plan, async () =>
             {
                 await using var cluster = new ClusterWork(
-                    plan.Topology, members, plan.StagingPath, ThrottleLimit, "Running the plan", pipeline, connector, targets);
+                    StagedTopology.Resolve(plan.Topology, plan.StagingPath), members, plan.StagingPath, ThrottleLimit, "Running the plan",
+                    pipeline, connector, targets);
                 await RunAsync(plan, cluster, cancellationToken);
             });
         }
@@ -120,6 +124,9 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
 
     private async Task RunAsync(EtcdPlan plan, ClusterWork cluster, CancellationToken cancellationToken)
     {
+        // A plan file says which hosts are connected to, so an edited one is refused before the guard connects to them.
+        PlanRunner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
+        await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         if (await cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf))
         {
             var run = new ClusterRun(cluster, _run!, TimeoutSec, HealthTimeoutSec, ThroughSsh, AllowQuorumLoss);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
@@ -50,8 +51,7 @@ public abstract class MembershipCommand : PlanCommand
                 .Select(m => $"{m.Name} ({string.Join(", ", m.PeerUrls)}) is {(m.IsLearner ? "a learner" : "not in the topology")}"),
             .. expected.Where(m => Find(found, m) is null).Select(m => $"{m} is no member at {m.PeerUrl(cluster.Topology)}"),
         ];
-        return others.Length == 0 ? found
-            : throw new EtcdClusterException("EtcdMembersDiffer", cluster.Topology, string.Join("; ", others)) { Subject = found };
+        return others.Length == 0 ? found : throw MembersDiffer(cluster, found, string.Join("; ", others));
     }
 
     /// <summary>Looks at the cluster, which must tell who its members are.</summary>
@@ -87,13 +87,19 @@ public abstract class MembershipCommand : PlanCommand
     /// <summary>The running cluster's member that is to change and stay itself.</summary>
     /// <param name="changed">The member as an interrupted run may have left it.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdMembersDiffer</c>: it is none, or does not vote yet.</exception>
-    private protected static EtcdQuorumMember Voter(EtcdQuorum now, EtcdMember member, EtcdMember changed)
+    private protected static EtcdQuorumMember Voter(ClusterWork cluster, EtcdQuorum now, EtcdMember member, EtcdMember changed)
         => (Find(now, member) ?? Find(now, changed)) is { IsLearner: false } found ? found
-            : throw new EtcdClusterException("EtcdMembersDiffer", now.Topology, $"{member} is no voting member") { Subject = now };
+            : throw MembersDiffer(cluster, now, $"{member} is no voting member");
+
+    private protected static EtcdClusterException MembersDiffer(ClusterWork cluster, EtcdQuorum now, string difference)
+        => new("EtcdMembersDiffer", cluster.Topology, difference, RefreshCommand.For(cluster.Topology, cluster.StagingPath))
+        {
+            Subject = now,
+        };
 
     /// <summary>Works on one member, in a run of its own.</summary>
     /// <param name="work">Gives false when it failed, which was told.</param>
-    private protected async Task WorkAsync(ClusterWork cluster, Func<ClusterMembership, Task<bool>> work)
+    private protected async Task WorkAsync(ClusterWork cluster, string finishCommand, Func<ClusterMembership, Task<bool>> work)
     {
         await using ClusterHealth health = cluster.Health(throughSsh: false);
         HostRun hostRun = cluster.RunOf(ThisRun.On(cluster.Topology));
@@ -106,7 +112,10 @@ public abstract class MembershipCommand : PlanCommand
             Governor = new GovernorSettings { Health = time, MayLoseQuorum = MayLoseQuorum },
         };
         var membership = new ClusterMembership(
-            cluster.Request(Settings), cluster.Hosts, hostRun, journal, health, settings, cluster.Events, TimeProvider.System);
+            cluster.Request(Settings), cluster.Hosts, hostRun, journal, health, settings, cluster.Events, TimeProvider.System)
+        {
+            FinishCommand = finishCommand,
+        };
         bool isDone = false;
         try
         {
@@ -122,8 +131,8 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="cluster">The topology as it is to be, or for a removal as it is, and its one member that changes.</param>
     /// <param name="change">Gives the cluster afterwards; null when it failed, which was told.</param>
     private protected Task ChangeAsync(
-        ClusterWork cluster, EtcdTopology wanted, EtcdMembershipStatus status, Func<ClusterMembership, Task<ClusterView?>> change,
-        CancellationToken cancellationToken) => WorkAsync(cluster, async membership =>
+        ClusterWork cluster, EtcdTopology wanted, EtcdMembershipStatus status, string finishCommand,
+        Func<ClusterMembership, Task<ClusterView?>> change, CancellationToken cancellationToken) => WorkAsync(cluster, finishCommand, async membership =>
     {
         if (await change(membership) is not { } view)
         {
@@ -133,6 +142,12 @@ public abstract class MembershipCommand : PlanCommand
         EtcdMember member = cluster.Members[0];
         await membership.FollowAsync(wanted, cancellationToken);
         cluster.FollowFile(wanted, member);
+            await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
+            if (cluster.Hosts.Guard is ClusterGuard { Request.MayFinishUpgrade: true })
+            {
+                await OperationRecord.EndAsync(cluster.Hosts, OperationKind.Upgrade, cancellationToken);
+            }
+
         if (status != EtcdMembershipStatus.Replaced)
         {
             cluster.Pipeline.WriteWarning(

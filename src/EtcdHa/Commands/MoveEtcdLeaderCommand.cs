@@ -1,5 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Commands;
@@ -24,6 +25,8 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
     public string? To { get; set; }
 
     private protected override string Activity => "Moving the leadership";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Topology;
 
@@ -33,6 +34,8 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     private protected override string Activity => "Moving a member";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.ChangeMember;
     private protected override bool MayLoseQuorum => AllowQuorumLoss;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
@@ -40,7 +43,7 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
         EtcdMember member = OneOf(cluster);
         EtcdMember moved = TopologyRules.ValidateMember(member with { Address = Address });
         EtcdQuorum now = await LookAsync(cluster, member, cancellationToken, moved);
-        EtcdQuorumMember found = Voter(now, member, moved);
+        EtcdQuorumMember found = Voter(cluster, now, member, moved);
         EtcdTopology wanted = Validated(cluster, now, member, moved);
         (string oldUrl, string newUrl) = (member.ClientUrl(cluster.Topology), moved.ClientUrl(wanted));
         string servers = oldUrl == newUrl ? "" : $"; API servers that name {oldUrl} in --etcd-servers need {newUrl} there";
@@ -48,7 +51,8 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
         string effect = $"Move it from {member.Address} to {moved.Address}, with one restart{servers}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Moved, MoveAsync, cancellationToken);
+            string finish = $"Move-EtcdMember -Member {member} -Address {moved.Address}";
+            await ChangeAsync(work, wanted, EtcdMembershipStatus.Moved, finish, MoveAsync, cancellationToken);
         }
 
         async Task<ClusterView?> MoveAsync(ClusterMembership membership)

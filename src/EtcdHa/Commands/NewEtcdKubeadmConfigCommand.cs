@@ -59,7 +59,7 @@ public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
                 StagingPath = work.StagingPath,
                 Path = path,
                 ApiVersion = KubeadmApiVersions.Of(work.Topology),
-                Content = content,
+                Content = folder.ReadKubeadmConfig(work.Member)!,
                 Status = status,
             });
         }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Yaml;
 
 namespace EtcdHa.Commands;
@@ -37,6 +38,8 @@ public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
     public int KeepLast { get; set; } = 8;
 
     private protected override string Activity => "Registering backups";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.ScheduleBackups;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

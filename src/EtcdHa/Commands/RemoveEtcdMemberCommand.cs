@@ -1,5 +1,7 @@
 using EtcdHa.Core.Etcd;
+using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Topology;
 
@@ -35,7 +37,16 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
     [Parameter, ValidateNotNullOrEmpty]
     public string? MemberId { get; set; }
 
+    /// <summary>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot
+    /// be rolled back afterwards.</summary>
+    [Parameter]
+    public SwitchParameter FinishUpgrade { get; set; }
+
     private protected override string Activity => "Removing a member";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.RemoveMember;
+
+    private protected override ChangeRequest Adjust(ChangeRequest request) => request with { MayFinishUpgrade = FinishUpgrade };
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -67,7 +78,8 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
         }
 
         await using ClusterWork work = cluster.With(cluster.Topology with { ClusterId = now.ClusterId }, member.Name);
-        await ChangeAsync(work, wanted, EtcdMembershipStatus.Left, LeaveAsync, cancellationToken);
+        string finish = $"Remove-EtcdMember -Member {member}";
+        await ChangeAsync(work, wanted, EtcdMembershipStatus.Left, finish, LeaveAsync, cancellationToken);
 
         async Task<ClusterView?> LeaveAsync(ClusterMembership membership)
         {
@@ -104,6 +116,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
         await governor.LockAsync([], cancellationToken);
         ClusterView view = await governor.ChangeMembersAsync(
             new MemberRemoved(id), new Disturbance(EtcdQuorumStep.Remove, []) { OtherId = id }, cancellationToken);
+        await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
         if (other.Name != id)
         {
             cluster.Pipeline.WriteWarning(

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
@@ -29,6 +30,8 @@ public sealed class RenameEtcdMemberCommand : MembershipCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     private protected override string Activity => "Renaming a member";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.ChangeMember;
     private protected override bool MayLoseQuorum => AllowQuorumLoss;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
@@ -36,13 +39,14 @@ public sealed class RenameEtcdMemberCommand : MembershipCommand
         EtcdMember member = OneOf(cluster);
         EtcdMember renamed = TopologyRules.ValidateMember(member with { Name = NewName });
         EtcdQuorum now = await LookAsync(cluster, member, cancellationToken);
-        EtcdQuorumMember found = Voter(now, member, renamed);
+        EtcdQuorumMember found = Voter(cluster, now, member, renamed);
         EtcdTopology wanted = Validated(cluster, now, member, renamed);
         await using ClusterWork work = cluster.With(wanted, renamed.Name);
         string effect = $"Call it {renamed} from now on, with new certificates and one restart";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Renamed, RenameAsync, cancellationToken);
+            string finish = $"Rename-EtcdMember -Member {member} -NewName {renamed}";
+            await ChangeAsync(work, wanted, EtcdMembershipStatus.Renamed, finish, RenameAsync, cancellationToken);
         }
 
         async Task<ClusterView?> RenameAsync(ClusterMembership membership)

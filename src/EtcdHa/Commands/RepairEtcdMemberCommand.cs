@@ -1,5 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
@@ -53,7 +54,16 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     [Parameter]
     public SwitchParameter SkipSnapshot { get; set; }
 
+    /// <summary>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot
+    /// be rolled back afterwards.</summary>
+    [Parameter]
+    public SwitchParameter FinishUpgrade { get; set; }
+
     private protected override string Activity => "Repairing a member";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.RepairMember;
+
+    private protected override ChangeRequest Adjust(ChangeRequest request) => request with { MayFinishUpgrade = FinishUpgrade };
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -66,7 +76,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         (EtcdQuorumMember? old, EtcdQuorumMember? there) = (Find(now, member), Find(now, repaired));
         if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.Name != there.Id)))
         {
-            throw new EtcdClusterException("EtcdMembersDiffer", before, $"{there.Name} is at {repaired.Address}") { Subject = now };
+            throw MembersDiffer(cluster, now, $"{there.Name} is at {repaired.Address}");
         }
 
         bool hasOtherData = old is { Service: EtcdMemberService.Serving } && await HasOtherDataAsync(cluster, member, cancellationToken);
@@ -77,12 +87,14 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
         EtcdQuorumMember? found = old ?? there;
         await using ClusterWork work = cluster.With(wanted, member.Name);
+        await cluster.Guard!.CheckNewHostAsync(work.Hosts, repaired, cancellationToken);
+        string finish = $"Repair-EtcdMember -Member {member}{(isElsewhere ? $" -Address {repaired.Address}" : "")}";
         string why = found is null ? "is no member of the cluster" : hasOtherData ? "its data is not the others'" : found.Reason;
         string where = isElsewhere ? $" at {repaired.Address} ({work.Hosts.NameOf(repaired)})" : "";
         string effect = $"Let it leave and join again{where} with the others' data; its own is moved aside ({why})";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Replaced, ReplaceAsync, cancellationToken);
+            await ChangeAsync(work, wanted, EtcdMembershipStatus.Replaced, finish, ReplaceAsync, cancellationToken);
         }
 
         async Task<ClusterView?> ReplaceAsync(ClusterMembership membership)
@@ -121,7 +133,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
                     new StagingFolder(cluster.StagingPath).Certificates(wanted, repaired, DateTimeOffset.UtcNow);
                 certificates.RequireSigner();
                 await using ClusterWork left = cluster.With(before, member.Name);
-                await WorkAsync(left, LeaveOldHostAsync);
+                await WorkAsync(left, finish, LeaveOldHostAsync);
                 await certificates.EnsureAsync(CertificateReplacement.Wrong, cancellationToken);
             }
             else

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Commands;
@@ -33,6 +34,8 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
     public int HealthTimeoutSec { get; set; } = 120;
 
     private protected override string Activity => "Restarting members";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Ssh.Config;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
@@ -26,6 +27,13 @@ public abstract class SshCommand : MemberCommand
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
+    /// <summary>What the cmdlet does to the members' hosts; null for a cmdlet that does not change them. With an operation, the cmdlet
+    /// passes the cluster guard before its own work starts.</summary>
+    private protected virtual ClusterOperation? Operation => null;
+
+    /// <summary>True if the cmdlet may write: it has -WhatIf, and that is not in effect.</summary>
+    private protected bool MayWrite { get; private set; }
+
     /// <summary>Decides how a host is reached.</summary>
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
@@ -34,6 +42,7 @@ public abstract class SshCommand : MemberCommand
     protected sealed override void BeginProcessing()
     {
         _connections = RunspaceConnections.Take();
+        MayWrite = MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") && !IsWhatIf;
         Begin();
     }
 
@@ -48,6 +57,14 @@ public abstract class SshCommand : MemberCommand
     private protected virtual void Begin()
     {
     }
+
+    /// <summary>Adds the cmdlet's own parameters to what the cluster guard is asked.</summary>
+    private protected virtual ChangeRequest Adjust(ChangeRequest request) => request;
+
+    /// <summary>Passes the cluster guard, if the cmdlet changes hosts.</summary>
+    private protected Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Operation is { } operation
+        ? cluster.GuardAsync(Adjust(new(operation, cluster.Members)), MayWrite ? ThisRun : null, cancellationToken)
+        : Task.CompletedTask;
 
     /// <summary>Connects to hosts, or uses the connection that an earlier cmdlet of the pipeline opened. One connector a command: it asks
     /// for each passphrase once.</summary>

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Commands;
@@ -24,6 +25,8 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
     public int HealthTimeoutSec { get; set; } = 120;
 
     private protected override string Activity => "Starting members";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
@@ -60,6 +63,12 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
         await cluster.RollAsync(governor, chosen, async (member, token) =>
             await MemberStop.StartAsync(governor, await cluster.Hosts.OpenAsync(member, token), member, token), cancellationToken);
         ClusterView view = await MemberStop.AwaitAsync(governor, chosen, limit, TimeProvider.System, cancellationToken);
+        if (before.Quorum.HasQuorum != true)
+        {
+            // With a quorum, the quorum guard has compared each member already.
+            await DataComparison.CheckStartedAsync(health, view, chosen, cluster.Pipeline.WriteWarning, cancellationToken);
+        }
+
         await cluster.WriteMembersAsync(view, chosen, cancellationToken);
     }
 }

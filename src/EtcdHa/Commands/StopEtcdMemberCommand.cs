@@ -1,4 +1,5 @@
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Commands;
@@ -30,6 +31,8 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
     public int HealthTimeoutSec { get; set; } = 120;
 
     private protected override string Activity => "Stopping members";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Stop;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)

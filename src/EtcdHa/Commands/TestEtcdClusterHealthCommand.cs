@@ -4,6 +4,7 @@ using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
@@ -149,6 +150,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
                 async (now, waited) => ShowProgress(pipeline, now, waited),
                 TimeProvider.System,
                 cancellationToken);
+            RecordFirstBuilds(rows, pipeline);
             Report(Explained([.. rows]), rows.All(r => r.Healthy), pipeline);
         }
         finally
@@ -164,6 +166,26 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             work.Topology, work.Member, new(credentials[work.StagingPath], TimeSpan.FromSeconds(CommandTimeoutSec)), cancellationToken)
             with
         { StagingPath = work.StagingPath };
+    }
+
+    // This cmdlet is the last step of the kubeadm guide, so it is the first to see the new cluster healthy.
+    private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
+    {
+        foreach (IGrouping<(EtcdTopology?, string?), EtcdEndpointHealth> cluster in rows.GroupBy(row => (row.Topology, row.StagingPath)))
+        {
+            try
+            {
+                if (Staging != StagingUse.None && cluster.Key is ({ } topology, { } staging))
+                {
+                    TopologyRecorder.RecordFirstBuild(topology, staging, cluster, pipeline.WriteWarning);
+                }
+            }
+            catch (EtcdHaException e)
+            {
+                // A monitoring job may have read-only files.
+                pipeline.WriteVerbose($"The cluster ID was not recorded: {e.Message}");
+            }
+        }
     }
 
     // A member's name is its host, as everywhere.

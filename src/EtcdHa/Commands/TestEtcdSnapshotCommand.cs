@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Config;
 using EtcdHa.Core.Ssh.Target;
@@ -144,6 +145,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             async Task<EtcdSnapshotBoot?> StartAsync(EtcdSnapshot snapshot)
             {
                 EtcdMember member = HostOf(view);
+                await cluster.GuardAsync(new(ClusterOperation.Auxiliary, [member]), null, cancellationToken);
                 return await pipeline.ShouldProcessAsync(
                         $"{member} ({cluster.Hosts.NameOf(member)})", $"Start an etcd with {snapshot.Path}")
                     ? await SnapshotProof.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken)

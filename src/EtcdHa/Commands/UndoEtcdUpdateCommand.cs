@@ -1,4 +1,5 @@
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 
@@ -24,6 +25,8 @@ namespace EtcdHa.Commands;
 public sealed class UndoEtcdUpdateCommand : UpdateCommand
 {
     private protected override string Activity => "Going back to the old etcd";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Upgrade;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

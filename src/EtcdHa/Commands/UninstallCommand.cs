@@ -37,7 +37,10 @@ public abstract class UninstallCommand : ClusterCommand
         await using ClusterHealth health = cluster.Health(throughSsh: false);
         var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(TimeoutSec), MayLoseQuorum = AllowQuorumLoss };
         Governor governor = cluster.Governor(health, ThisRun, settings);
-        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, governor, options, cluster.ThrottleLimit, cluster.Events);
+        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, governor, options, cluster.ThrottleLimit, cluster.Events)
+        {
+            WithoutData = cluster.Guard!.MembersWithoutData,
+        };
         IReadOnlyList<EtcdMember> seen = await removal.LookAsync(cluster.Members, cancellationToken);
 
         // A cluster that has members the topology does not know is not this topology's alone to end.

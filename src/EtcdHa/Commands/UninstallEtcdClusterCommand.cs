@@ -1,3 +1,5 @@
+using EtcdHa.Core.Quorum.Safety;
+
 namespace EtcdHa.Commands;
 
 /// <summary>Takes a whole cluster off its hosts, each as Uninstall-EtcdMember does. Nothing is deleted.</summary>
@@ -22,6 +24,8 @@ namespace EtcdHa.Commands;
 public sealed class UninstallEtcdClusterCommand : UninstallCommand
 {
     private protected override string Activity => "Removing the cluster";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.UninstallCluster;
 
     // -Member is there because every step has it, and results of earlier steps bring their own: what means some members must not end in a
     // cluster without its quorum.

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Quorum.Safety;
+
 namespace EtcdHa.Commands;
 
 /// <summary>Takes members off their hosts: manifest out, etcd's end, kubelet back, certificates and data aside. Nothing is
@@ -28,6 +30,8 @@ namespace EtcdHa.Commands;
 public sealed class UninstallEtcdMemberCommand : UninstallCommand
 {
     private protected override string Activity => "Removing members";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Stop;
 
     private protected override void Check(EtcdTopology topology)
     {

@@ -1,5 +1,6 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Quorum.Safety;
 
 namespace EtcdHa.Commands;
 
@@ -19,6 +20,8 @@ namespace EtcdHa.Commands;
 public sealed class UnlockEtcdHostCommand : HostCommand
 {
     private protected override string Activity => "Breaking locks";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Auxiliary;
     private protected override string Effect => "Take the host's lock away from the run that holds it";
 
     private protected override async Task RunAsync(

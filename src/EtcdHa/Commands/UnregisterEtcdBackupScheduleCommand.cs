@@ -1,3 +1,5 @@
+using EtcdHa.Core.Quorum.Safety;
+
 namespace EtcdHa.Commands;
 
 /// <summary>Ends the backups that the hosts of a cluster take by themselves.</summary>
@@ -14,6 +16,8 @@ namespace EtcdHa.Commands;
 public sealed class UnregisterEtcdBackupScheduleCommand : ClusterCommand
 {
     private protected override string Activity => "Ending backups";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Auxiliary;
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

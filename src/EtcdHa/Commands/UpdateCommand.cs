@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using EtcdHa.Core.Files;
+using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
@@ -78,6 +79,37 @@ public abstract class UpdateCommand : PlanCommand
             return;
         }
 
+        string finish = $"Update-EtcdCluster -EtcdVersion {ClusterUpdate.VersionOf(update.Last)}{(mayDowngrade ? " -Downgrade" : "")}";
+        await RecordAsync(hosts => OperationRecord.BeginAsync(hosts, OperationKind.Upgrade, finish, cancellationToken));
+        try
+        {
+            await ChangeVersionAsync(cluster, health, update, held, cancellationToken);
+        }
+        finally
+        {
+            // An upgrade that was refused or put back has left nothing unfinished.
+            if (!cancellationToken.IsCancellationRequested && HasOneVersion(await LookAsync(cluster, health, cancellationToken)))
+            {
+                await RecordAsync(hosts => OperationRecord.EndAsync(hosts, OperationKind.Upgrade, cancellationToken));
+            }
+        }
+
+        // Each version has a run and locks of its own.
+        async Task RecordAsync(Func<ClusterHosts, Task> record)
+        {
+            await using ClusterWork work = cluster.With(cluster.Topology);
+            work.Begin(ThisRun);
+            await ClusterLock.AcquireReachableAsync(work.Hosts, work.Topology.Members, cancellationToken);
+            await record(work.Hosts);
+        }
+    }
+
+    private static bool HasOneVersion(ClusterView view)
+        => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().ToArray() is [not null];
+
+    private async Task ChangeVersionAsync(
+        ClusterWork cluster, ClusterHealth health, ClusterUpdate update, EtcdMember? held, CancellationToken cancellationToken)
+    {
         // For Undo-EtcdUpdate, as etcd forgets it.
         var staging = new StagingFolder(cluster.StagingPath);
         staging.IsDowngrading = update.LeadsDown(staging.IsDowngrading);
@@ -136,7 +168,7 @@ public abstract class UpdateCommand : PlanCommand
         }
 
         staging.IsDowngrading = false;
-        view = await LookAsync(cluster, health, cancellationToken);
+        ClusterView view = await LookAsync(cluster, health, cancellationToken);
         await DataComparison.CheckOfOneVersionAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
     }
 

@@ -1,6 +1,8 @@
 using System.Net;
 using EtcdHa.Completion;
+using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 
@@ -83,6 +85,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     public int HealthTimeoutSec { get; set; } = 120;
 
     private protected override string Activity => "Replacing the certificate authority";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.RotateCa;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -170,9 +174,21 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         }
 
         await governor.LockAsync(topology.Members, cancellationToken);
-        if (await rotation.RunAsync(passes, cancellationToken))
+        string finish = $"Update-EtcdCertificateAuthority, with the staging folder {cluster.StagingPath} of {ThisRun.Owner}";
+        await OperationRecord.BeginAsync(cluster.Hosts, OperationKind.CaRotation, finish, cancellationToken);
+        try
         {
-            await cluster.Hosts.EndEarlierRunsAsync(cancellationToken);
+            if (await rotation.RunAsync(passes, cancellationToken))
+            {
+                await cluster.Hosts.EndEarlierRunsAsync(cancellationToken);
+            }
+        }
+        finally
+        {
+            if (!cancellationToken.IsCancellationRequested && new StagedRotation(new(cluster.StagingPath)).Begun is null)
+            {
+                await OperationRecord.EndAsync(cluster.Hosts, OperationKind.CaRotation, cancellationToken);
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Releases;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
@@ -82,6 +83,8 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
 
     private protected override string Activity => "Renewing certificates";
 
+    private protected override ClusterOperation? Operation => ClusterOperation.RenewCertificates;
+
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         EtcdTopology topology = Wanted(cluster);
@@ -118,7 +121,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             if (due.Length > 0 || withClients)
             {
                 using StagingLock held = StagingLock.Take(cluster.StagingPath);
-                TellOfFile(cluster, topology);
+                Record(cluster);
                 if (await RenewAsync(renewal, due, cluster, cancellationToken) && withClients)
                 {
                     await RenewClientsAsync(clients, members[0], cluster.Pipeline, cancellationToken);
@@ -198,26 +201,15 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
         return AddSan.Length == 0 ? topology : topology.WithSans(cluster.Members, AddSan);
     }
 
-    // The operator's own file says what the next run wants.
-    private void TellOfFile(ClusterWork cluster, EtcdTopology topology)
+    // The next renewal follows the topology, so it would drop names and a key algorithm that are not recorded there.
+    private void Record(ClusterWork cluster)
     {
-        if (topology.Path is not { } path || path == new StagingFolder(cluster.StagingPath).TopologyPath)
+        if (KeyAlgorithm is not null || AddSan.Length > 0)
         {
-            return;
+            TopologyRecorder.Record(cluster.Topology, cluster.StagingPath, Change, cluster.Pipeline.WriteWarning);
         }
 
-        if (topology.KeyAlgorithm != cluster.Topology.KeyAlgorithm)
-        {
-            cluster.Pipeline.WriteWarning(
-                $"{path} has another key algorithm. Write there: encryptionAlgorithm: {topology.KeyAlgorithm.KubeadmName()}");
-        }
-
-        if (AddSan.Length > 0)
-        {
-            string sans = string.Join(", ", AddSan);
-            cluster.Pipeline.WriteWarning(
-                $"{path} does not have the new names, and the next renewal would leave them out. Write there, for "
-                + $"{string.Join(", ", cluster.Members)}: serverCertSANs: [{sans}] and peerCertSANs: [{sans}]");
-        }
+        EtcdTopology Change(EtcdTopology copy) => (KeyAlgorithm is { } algorithm ? copy.WithKeyAlgorithm(algorithm) : copy)
+            .WithSans([.. copy.Members.Where(m => cluster.Members.Any(chosen => chosen.Name == m.Name))], AddSan);
     }
 }

@@ -1,5 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Topology;
 
@@ -70,6 +71,8 @@ public sealed class UpdateEtcdClusterCommand : UpdateCommand
     public SwitchParameter HoldLast { get; set; }
 
     private protected override string Activity => "Updating etcd";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.Upgrade;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
@@ -54,6 +55,8 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
     public SwitchParameter Force { get; set; }
 
     private protected override string Activity => "Updating the control plane";
+
+    private protected override ClusterOperation? Operation => ClusterOperation.ConfigureClients;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

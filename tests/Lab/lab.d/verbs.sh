@@ -243,6 +243,7 @@ verb_reset() {
     local host jobs=()
     need_lab
     take_lock
+    write_topology # without the ID of the cluster that was built with it
     inside_network nft flush ruleset
     for host in $(lab_hosts); do
         host_is_on "$host" || start_host "$host"

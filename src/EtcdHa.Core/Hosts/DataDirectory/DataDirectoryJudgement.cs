@@ -8,6 +8,9 @@ namespace EtcdHa.Core.Hosts.DataDirectory;
 /// <param name="Text">The same in words, with the IDs; empty when there is no data.</param>
 internal sealed record DataDirectoryJudgement(EtcdDataOwner Owner, string Text)
 {
+    /// <summary>True if the member was added, repaired or moved, and was recognized by the member list in its data.</summary>
+    public bool IsListed { get; init; }
+
     public static DataDirectoryJudgement Of(EtcdTopology topology, EtcdMember member, DataDirectoryState found)
     {
         if (!found.HasMember)
@@ -25,7 +28,7 @@ internal sealed record DataDirectoryJudgement(EtcdDataOwner Owner, string Text)
 
         string whose = $"member {EtcdHealthText.Id(ids.MemberId)} of cluster {EtcdHealthText.Id(ids.ClusterId)}";
         string holds = $"{found.Path} holds the data of {whose}{Written(found)}";
-        if (!EtcdIds.AreKnown(topology))
+        if (topology.ClusterId is null && !EtcdIds.AreKnown(topology))
         {
             return new(
                 EtcdDataOwner.Unknown,
@@ -37,6 +40,8 @@ internal sealed record DataDirectoryJudgement(EtcdDataOwner Owner, string Text)
             ? new(EtcdDataOwner.AnotherCluster, $"{holds}; the topology founds cluster {founded}{OtherFounding(topology, ids)}")
             : ids.MemberId == EtcdIds.MemberId(topology, member)
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own{SharedIds(topology)}")
+            : found.IsListedAt(member.PeerUrl(topology))
+                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own, by the member list in the data") { IsListed = true }
             : new(EtcdDataOwner.ThisCluster, $"{holds}: the topology's cluster, but {WhichMember(topology, member, ids)}");
     }
 

@@ -17,6 +17,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         data_directory() {
             if [ ! -d "$1" ]; then echo 'data|absent|'; return 0; fi
             if [ ! -d "$1/member" ]; then echo 'data|empty|'; return 0; fi
+            database=$1/member/snap/db
             set -- "$2"/*.wal
             while [ $# -gt 3 ]; do shift; done
             written=
@@ -26,9 +27,20 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
                 printf 'wal|%s\n' "$(head -c {{WalMetadata.HeadLength}} -- "$wal" | base64 -w0)"
             done
             printf 'data|member|%s\n' "$written"
+            [ ! -e {{MemberSteps.ManifestPath}} ] && [ ! -e {{MemberSteps.StoppedManifestPath}} ] && [ -f "$database" ] || return 0
+            tr '\000' '\n' < "$database" | grep -ao '{"id":[0-9]*,"peerURLs":\[[^]]*\]' | sort -u | sed -n '1,256s/^/listed|/p'
         }
 
         """.ReplaceLineEndings("\n");
+
+    /// <summary>The data's own member list, each entry cut after its peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c> (etcd:
+    /// membership.Member, stored as JSON). Reading it scans the database, so it is read only where no manifest names the member.</summary>
+    public IReadOnlyList<string> Listed { get; init; } = [];
+
+    /// <summary>Whether the data's own member list has the data's member ID at this peer URL.</summary>
+    public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Any(
+        entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
+            && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
 
     /// <param name="topology">Names the directory.</param>
     /// <param name="member">Its extra arguments may move the log.</param>
@@ -70,7 +82,10 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             answer.Values("wal").Select(ReadMetadata).LastOrDefault(m => m is not null),
             long.TryParse(written, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
                 ? DateTimeOffset.FromUnixTimeSeconds(seconds)
-                : null);
+                : null)
+        {
+            Listed = answer.Values("listed"),
+        };
     }
 
     private static WalMetadata? ReadMetadata(string head)

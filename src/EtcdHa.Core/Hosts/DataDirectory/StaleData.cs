@@ -31,7 +31,7 @@ internal static class StaleData
 
         DataDirectoryJudgement found = DataDirectoryJudgement.Of(site.Topology, site.Member, state);
         bool isOwn = found.Owner == EtcdDataOwner.ThisMember;
-        return isOwn && (how == EtcdStaleData.Adopt || EtcdIds.AreUnique(site.Topology)) ? changes
+        return isOwn && (how == EtcdStaleData.Adopt || found.IsListed || EtcdIds.AreUnique(site.Topology)) ? changes
             : how == EtcdStaleData.MoveAside
                 ? [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)]
             : throw new EtcdHostException(

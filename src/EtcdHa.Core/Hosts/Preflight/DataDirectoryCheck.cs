@@ -39,7 +39,7 @@ internal sealed class DataDirectoryCheck : IHostCheck
         {
             EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "holds no member" : "is not there yet")}"),
             EtcdDataOwner.ThisMember when isBuilt => Pass(Kind, text),
-            EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || EtcdIds.AreUnique(subject.Topology)
+            EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || judgement.IsListed || EtcdIds.AreUnique(subject.Topology)
                 => Inform(Kind, text + ". No manifest is there; etcd goes on with it"),
             _ when how == EtcdStaleData.MoveAside && !isBuilt => Inform(Kind, text + ". It is moved aside, as asked for"),
             EtcdDataOwner.Unknown when isBuilt && how == EtcdStaleData.MoveAside => Warn(Kind, text, "Repair-EtcdMember moves it aside."),

@@ -90,6 +90,8 @@ internal static class MemberRemover
         as_user sh -c {{PosixShell.Quote("set -eu\n" + AsideScript.Aside + "aside \"$@\"\n")}} sh \
             "$home/kubeadmcfg.yaml" "$home/kubeadmcfg.yaml.$stamp"
         data_aside "$data" {{PosixShell.Quote(paths.Log)}}
+        [ ! -f "$data/restore/mark" ] || aside "$data/restore" "$data/restore.$stamp"
+        rm -rf {{OperationRecord.Folder}}
 
         """).ReplaceLineEndings("\n");
 

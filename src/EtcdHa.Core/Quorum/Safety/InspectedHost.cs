@@ -1,0 +1,43 @@
+using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Hosts.Certificates;
+using EtcdHa.Core.Hosts.Restoring;
+using EtcdHa.Core.Pki;
+using EtcdHa.Core.Topology;
+
+namespace EtcdHa.Core.Quorum.Safety;
+
+/// <summary>What the safety rules need to know about the host at a member's address.</summary>
+/// <param name="Certificates">The CA file and the leaf certificates, by kubeadm's base name.</param>
+/// <param name="Operations">The finishing command of each operation that the host has a record of.</param>
+internal sealed record InspectedHost(
+    EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreMark? Restore,
+    IReadOnlyDictionary<OperationKind, string> Operations)
+{
+    /// <summary>True if etcd runs here, or has a manifest that is active or stopped.</summary>
+    public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
+
+    /// <summary>The cluster ID in the data's write-ahead log; null without readable data.</summary>
+    public string? ClusterId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.ClusterId) : null;
+
+    /// <summary>The member ID in the data's write-ahead log; null without readable data.</summary>
+    public string? MemberId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null;
+
+    public PlacedCertificate? Authority => Certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName);
+
+    /// <summary>The etcd version of a member that runs or was stopped. A manifest that does not start proves no version.</summary>
+    public Version? Version
+        => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;
+
+    public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member)
+    {
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        HostQuery<RestoreMark?> restore = RestoreMark.Query(topology);
+        HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
+            topology.CertificatesDirectory, KubeadmCertificates.LeafNames.Append(KubeadmCertificates.AuthorityName));
+        return new("", answer => new(
+            member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query)))
+        {
+            Needs = [etcd, certificates, restore, OperationRecord.Query],
+        };
+    }
+}

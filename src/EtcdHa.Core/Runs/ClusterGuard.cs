@@ -1,0 +1,190 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Etcd;
+using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Hosts.Restoring;
+using EtcdHa.Core.Locks;
+using EtcdHa.Core.Quorum;
+using EtcdHa.Core.Quorum.Safety;
+using EtcdHa.Core.Snapshots;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Runs;
+
+/// <summary>Every command that changes a member's host passes this guard first. The guard inspects all reachable hosts, also those that
+/// the command is not aimed at, and applies <see cref="SafetyRules"/>. Afterwards it keeps the command from connecting to a host of another
+/// cluster, and it checks the rules again when the command takes the hosts' locks.</summary>
+/// <param name="hosts">The command's connections.</param>
+/// <param name="newHealth">Creates a client for etcd's API.</param>
+internal sealed class ClusterGuard(
+    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<ClusterHealth> newHealth, int throttleLimit,
+    TimeProvider clock) : IHostGuard
+{
+    // A command that takes its locks this soon has not waited for a confirmation, so a second inspection would find the same.
+    private static readonly TimeSpan StillCurrent = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
+
+    private ClusterFacts _facts = null!;
+    private long _inspectedAt;
+    private bool _hasLocked;
+
+    public ChangeRequest Request => request;
+
+    /// <summary>The topology to work with. It has the cluster's ID if the cluster has been bootstrapped, also where none was
+    /// recorded.</summary>
+    public EtcdTopology Topology => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
+
+    /// <summary>The members whose hosts have none of the cluster's data.</summary>
+    public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
+
+    /// <summary>Inspects the cluster and applies the rules. Changes nothing.</summary>
+    /// <exception cref="EtcdClusterException"><c>BootstrapRefused</c>, <c>LocalStateStale</c>, <c>MinorVersionChange</c>,
+    /// <c>OperationUnfinished</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>, <c>HostIdentityMismatch</c>,
+    /// <c>MemberDataMissing</c>.</exception>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        await CheckAsync(topology.Members, cancellationToken);
+        hosts.Guard = this;
+    }
+
+    /// <summary>Applies the identity rule to the host that a member is about to get.</summary>
+    /// <param name="newHosts">Connections that reach the member at its new address.</param>
+    /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
+    public async Task CheckNewHostAsync(ClusterHosts newHosts, EtcdMember member, CancellationToken cancellationToken)
+    {
+        InspectedHost? host = await newHosts.InspectAsync(member, InspectedHost.Query(topology, member), cancellationToken);
+        if ((host is null ? RefusalOf(newHosts.NameOf(member)) : HostIdentityRule.OfForeignHost(_facts, host)) is { } refusal)
+        {
+            throw refusal;
+        }
+    }
+
+    /// <summary>Completes the bookkeeping of earlier runs: records the cluster ID, and removes the working files of a finished restore.
+    /// Not for -WhatIf.</summary>
+    public async Task SettleAsync(HostRun run, CancellationToken cancellationToken)
+    {
+        if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.HasTopology: true })
+        {
+            TopologyRecorder.RecordClusterId(topology, stagingPath, _facts.ClusterId!, run.Log.Warning);
+        }
+
+        if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))
+        {
+            foreach (InspectedHost host in UnfinishedRule.WithFinishedRestore(_facts))
+            {
+                HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
+                session.Begin(run);
+                await new DataRestorer(session, new(topology, host.Member, host.HostName, stagingPath)).EndAsync(cancellationToken);
+                await session.ReleaseLockAsync();
+            }
+        }
+    }
+
+    public EtcdHostException? RefusalOf(string hostName) => _foreign.GetValueOrDefault(hostName);
+
+    public async Task LockedAsync(CancellationToken cancellationToken)
+    {
+        bool isFirstLock = !_hasLocked;
+        _hasLocked = true;
+        EtcdMember[] connected = [.. topology.Members.Where(hosts.IsConnected)];
+        bool isCurrent = clock.GetElapsedTime(_inspectedAt) < StillCurrent && connected.All(m => _facts.Hosts.Any(h => h.Member == m));
+        if (isFirstLock && !isCurrent)
+        {
+            await CheckAsync(connected, cancellationToken);
+        }
+    }
+
+    private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        _facts = await InspectAsync(members, cancellationToken);
+        _inspectedAt = clock.GetTimestamp();
+        if (SafetyRules.Refusal(_facts, request) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        foreach (InspectedHost host in _facts.Hosts)
+        {
+            if (HostIdentityRule.OfForeignHost(_facts, host) is { } foreign)
+            {
+                _foreign[host.HostName] = foreign;
+                await hosts.CloseAsync(host.Member);
+            }
+        }
+    }
+
+    private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        var found = new InspectedHost?[members.Count];
+        await Parallel.ForAsync(
+            0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
+            async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
+
+        // A restore does not resolve its topology against the staging folder, because it replaces the token.
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
+        EtcdTopology known = topology with
+        {
+            ClusterId = topology.ClusterId ?? staged?.ClusterId,
+            InitialClusterToken = topology.IsTokenGenerated && staged is not null ? staged.InitialClusterToken : topology.InitialClusterToken,
+        };
+        StagedFacts local = ReadStagingFolder() with { HasTopology = staged is not null };
+        ClusterFacts facts = await WithMemberListAsync(
+            new(known, local, [.. found.OfType<InspectedHost>()], clock.GetUtcNow()), cancellationToken);
+        return facts with { HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken) };
+    }
+
+    private StagedFacts ReadStagingFolder()
+    {
+        var folder = new StagingFolder(stagingPath);
+        return new(stagingPath)
+        {
+            IsRotatingCa = new StagedRotation(folder).Begun is not null,
+            Authority = StagedMember.ReadCertificate(folder, folder.AuthorityCertificatePath),
+            Leaves = (from member in topology.Members
+                      from name in Pki.KubeadmCertificates.LeafNames
+                      let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(member, name))
+                      where certificate is not null
+                      select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
+        };
+    }
+
+    // Only members that are seen to run are queried, so a host that is down costs no further timeout.
+    private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        EtcdTopology running = topology with
+        {
+            Members = [.. facts.Hosts.Where(h => h.Etcd.Own.Count > 0 && facts.RoleOf(h) != HostRole.Foreign).Select(h => h.Member)],
+        };
+        if (running.Members.Count == 0)
+        {
+            return facts;
+        }
+
+        await using ClusterHealth health = newHealth();
+        try
+        {
+            EtcdEndpointHealth? speaker = (await health.CheckAsync(running, cancellationToken))
+                .Where(row => row is { HasQuorum: true, ClusterId: not null })
+                .MaxBy(row => (row.ClusterId == facts.ClusterId, row.IsLeader == true));
+            IReadOnlyList<EtcdClusterMember>? list = speaker is not null && speaker.ClusterId == facts.ClusterId
+                ? await health.MembersAsync(running, speaker.Member!, cancellationToken)
+                : null;
+            return facts with { RunningClusterId = speaker?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
+        }
+        catch (EtcdCertificateException)
+        {
+            // Without a client certificate the hosts' facts must do. A command that needs etcd's API reports this error itself.
+            return facts;
+        }
+    }
+
+    // etcd creates its data directory before it has a quorum. The log of such a member has one entry for each initial member, and nothing
+    // else has been applied. A database that cannot be read counts as one that was in use.
+    private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(
+            host => HostDatabase.PositionAsync(hosts, host.Member, HostDatabase.PathOf(topology), cancellationToken)));
+        return positions.Any(p => p is null || p.Revision > 1 || p.Index > (ulong)topology.Members.Count);
+    }
+}

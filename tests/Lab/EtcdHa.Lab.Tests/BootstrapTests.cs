@@ -1,0 +1,117 @@
+using EtcdHa.Lab.Tests.Lab;
+using static EtcdHa.Lab.Tests.Lab.MemberData;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Rule 1: a cluster is bootstrapped once. After that, members without data never form a quorum.</summary>
+[Collection<OwnCluster>]
+public sealed class BootstrapTests(OwnClusters clusters)
+{
+    private const string RestoreFromSurvivor = "T | Restore-EtcdCluster -FromMember infra0 -ClusterName \"$(T)\"";
+
+    private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
+
+    [LabTheory]
+    [InlineData("fast")]
+    [InlineData("real")]
+    public void D1_A_restore_that_is_killed_right_after_the_survivor_stops_leaves_no_empty_cluster_and_can_be_finished(string pace)
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("""
+            ctl put kept survivor
+            for key in $(seq 40); do head -c 750000 /dev/urandom | base64 -w0 | ctl put "large/$key"; done
+            """);
+        Parallel.ForEach(Hosts, host => host.Root($"echo KUBELET_PACE={pace} > /etc/default/kubelet-standin"));
+        LoseData(Hosts[1], Hosts[2]);
+
+        folder.RunAndKill(RestoreFromSurvivor, Hosts[0], "! pgrep -x etcd > /dev/null");
+
+        Assert.All(Hosts.Skip(1), host => Assert.Equal("", host.Root($"ls {Manifest} 2>/dev/null || :; pgrep -x etcd || :")));
+        folder.Succeed("T | Unlock-EtcdHost");
+        Assert.Equal("OperationUnfinished", folder.ErrorOf("T | Install-EtcdCluster"));
+        folder.Succeed(RestoreFromSurvivor);
+        Assert.All(Hosts, host => Assert.Equal("survivor", host.Kept()));
+        Assert.Equal("40", Hosts[2].Ctl("ctl get large/ --prefix --keys-only | grep -c large"));
+        Assert.All(Hosts, host => Assert.Equal("existing", StateOf(host)));
+        folder.RequireNoDrift();
+    }
+
+    [LabFact]
+    public void D2_Rule1_No_command_bootstraps_a_cluster_again_while_most_members_have_no_data()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("ctl put kept survivor");
+        HostChangingCommands.Prepare(folder);
+        folder.Succeed("T | Stop-EtcdMember -Member infra0");
+        LoseHost(Hosts[1], Hosts[2]);
+
+        Assert.Equal("BootstrapRefused", folder.ErrorOf("T | Install-EtcdCluster -Member infra1, infra2"));
+
+        // A cluster of an earlier version has no clusterId on the workstation. The survivor's data shows that it was in use.
+        using (OperatorFolder legacy = folder.Copy("-legacy"))
+        {
+            foreach (string file in new[] { legacy.TopologyFile, legacy.Staging + "/topology.yaml" })
+            {
+                File.WriteAllLines(file, File.ReadAllLines(file).Where(line => !line.StartsWith("clusterId", StringComparison.Ordinal)));
+            }
+
+            Assert.Equal("BootstrapRefused", legacy.ErrorOf("T | Install-EtcdCluster -Member infra1, infra2"));
+        }
+
+        HostChangingCommands.Run(folder, "infra0", Hosts, "BootstrapRefused", new()
+        {
+            ["Copy-EtcdClientFiles"] = "",
+            ["Copy-EtcdMemberFiles"] = "",
+            ["Install-EtcdImage"] = "",
+            ["Install-EtcdKubeletService"] = "",
+            ["Register-EtcdBackupSchedule"] = "-WhatIf",
+            ["Restore-EtcdCluster"] = "-WhatIf",
+            ["Test-EtcdSnapshot"] = "-WhatIf",
+            ["Uninstall-EtcdCluster"] = "-WhatIf",
+            ["Unlock-EtcdHost"] = "",
+            ["Unregister-EtcdBackupSchedule"] = "",
+            ["Update-EtcdCertificate"] = "HostAuthorityDiffers",
+            ["Update-EtcdExternalConfig"] = "EtcdMembersUnknown",
+        });
+
+        LoseHost(Hosts[0]);
+        Assert.Equal("BootstrapRefused", folder.ErrorOf("T | Install-EtcdCluster"));
+    }
+
+    [LabFact]
+    public void D2_A_member_that_starts_with_other_data_than_the_others_is_an_error()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("ctl put kept survivor; ctl put second key");
+        folder.Succeed("T | Stop-EtcdMember -Member infra0");
+
+        // Without the survivor, the two bootstrap an empty cluster with the same ID, and its log soon outgrows the survivor's.
+        LoseData(Hosts[1], Hosts[2]);
+        Hosts[1].Settle();
+        Hosts[1].Ctl("for lease in $(seq 12); do ctl lease grant 600; done");
+
+        Assert.Equal("EtcdDataDiffers", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
+        Assert.DoesNotContain(folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => row.State == EtcdDataState.Same);
+    }
+
+    [LabFact]
+    public void D15_Only_the_first_build_writes_the_state_new_and_a_member_that_does_not_run_was_not_restarted()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        Assert.All(Hosts, host => Assert.Equal("new", StateOf(host)));
+        Assert.NotNull(folder.Succeed("T").As<EtcdTopology>().Single().ClusterId);
+        folder.RequireNoDrift();
+        Assert.True(folder.Succeed("T | Get-EtcdPlan").As<EtcdPlan>().Single().IsEmpty);
+
+        folder.Succeed("T | Install-EtcdCluster -DisableBootstrap -SkipHostCheck");
+        Assert.All(Hosts, host => Assert.Equal("existing", StateOf(host)));
+        folder.RequireNoDrift();
+
+        Parallel.ForEach(Hosts.Skip(1), host => host.Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)"));
+        var restart = folder.Run("T | Restart-EtcdMember -Member infra1, infra2 -HealthTimeoutSec 8");
+        Assert.Empty(restart.Output);
+        Assert.Equal(["EtcdNotBack", "EtcdNotBack"], restart.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]));
+    }
+
+    private static string StateOf(LabHost host) => host.Root($"sed -n 's/.*--initial-cluster-state=//p' {Manifest}");
+}

@@ -1,0 +1,57 @@
+using EtcdHa.Lab.Tests.Lab;
+using static EtcdHa.Lab.Tests.Lab.MemberData;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Rule 2: the data on a host says which cluster and which member the host belongs to.</summary>
+[Collection<OwnCluster>]
+public sealed class HostIdentityTests(OwnClusters clusters)
+{
+    private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts(5);
+
+    [LabFact]
+    public void D3_Rule2_No_command_touches_a_host_that_belongs_to_another_cluster_now()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        HostChangingCommands.Prepare(folder);
+        LoseHost(Hosts[1]);
+        using OperatorFolder other = OperatorFolder.Build(folder.Path + "-b", $"infra1={Hosts[1].Address}");
+        string journal = Hosts[1].Root("cat /run/etcdha/changes; ls /var/lib/etcdha/runs");
+
+        HostChangingCommands.Run(folder, "infra1", [.. Hosts.Take(3)], "HostBelongsToOtherCluster", new()
+        {
+            ["Copy-EtcdClientFiles"] = "",
+            ["Remove-EtcdMember"] = "-WhatIf",
+        });
+
+        // The way out leaves that host alone, too.
+        using OperatorFolder old = folder.Copy("-old");
+        folder.Succeed($"T | Repair-EtcdMember -Member infra1 -Address {Hosts[3].Address} -SkipSnapshot");
+        folder.RequireNoDrift();
+        Assert.Equal("HostBelongsToOtherCluster", old.ErrorOf("T | Stop-EtcdMember -Member infra1"));
+        Assert.Equal("HostBelongsToOtherCluster", old.ErrorOf("T | Uninstall-EtcdMember -Member infra1"));
+        Assert.Equal(journal, Hosts[1].Root("cat /run/etcdha/changes; ls /var/lib/etcdha/runs"));
+        other.RequireNoDrift();
+
+        // An SSH target that leads to another member of the same cluster.
+        Assert.Equal("HostIdentityMismatch", folder.ErrorOf(
+            $"$t = T; $t.Members[0].SshTarget = '{Hosts[2].Address}'; $t | Stop-EtcdMember -Member infra0"));
+    }
+
+    [LabFact]
+    public void D6_Members_that_were_repaired_start_on_their_own_data()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("ctl put kept always");
+        LoseHost(Hosts[1]);
+        string refusal = folder.ErrorOf("T | Install-EtcdCluster -SkipHostCheck -HealthTimeoutSec 5");
+        folder.Succeed("T | Repair-EtcdMember -Member infra1 -SkipSnapshot");
+        LoseSystemDisk([.. Hosts.Take(3)]);
+
+        folder.Succeed("T | Install-EtcdCluster");
+
+        Assert.All(Hosts.Take(3), host => Assert.Equal("always", host.Kept()));
+        Assert.Equal("MemberDataMissing", refusal);
+        folder.RequireNoDrift();
+    }
+}

@@ -1,0 +1,94 @@
+namespace EtcdHa.Lab.Tests.Lab;
+
+/// <summary>Runs every cmdlet that changes a host against one situation. The list of cmdlets comes from the module, so a new cmdlet
+/// fails these tests until it has a row here.</summary>
+internal static class HostChangingCommands
+{
+    /// <summary>Cmdlets that connect to hosts and support -WhatIf, but write only on the workstation.</summary>
+    private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdSnapshot", "Export-EtcdReport", "Import-EtcdCluster"];
+
+    // $member is the member that the situation is about. The lab's last host is spare. ./plan.json and ./snapshot.db come from Prepare.
+    private static readonly Dictionary<string, string> Scripts = new()
+    {
+        ["Add-EtcdMember"] = "T | Add-EtcdMember infra4=10.0.0.10",
+        ["Clear-EtcdAlarm"] = "T | Clear-EtcdAlarm",
+        ["Copy-EtcdClientFiles"] = "T | Copy-EtcdClientFiles ubuntu@10.0.0.10",
+        ["Copy-EtcdMemberFiles"] = "T | Copy-EtcdMemberFiles -Member $member",
+        ["Install-EtcdCluster"] = "T | Install-EtcdCluster -Member $member",
+        ["Install-EtcdImage"] = "T | Install-EtcdImage -Member $member",
+        ["Install-EtcdKubeletService"] = "T | Install-EtcdKubeletService -Member $member",
+        ["Install-EtcdStaticPod"] = "T | Install-EtcdStaticPod -Member $member",
+        ["Invoke-EtcdPlan"] = "Import-EtcdPlan ./plan.json | Invoke-EtcdPlan",
+        ["Move-EtcdLeader"] = "T | Move-EtcdLeader",
+        ["Move-EtcdMember"] = "T | Move-EtcdMember -Member $member -Address 10.0.0.98",
+        ["Optimize-EtcdDatabase"] = "T | Optimize-EtcdDatabase -Member $member -Offline -MinimumFree 0 -MinimumFreePercent 0",
+        ["Register-EtcdBackupSchedule"] = "T | Register-EtcdBackupSchedule -Interval 1h",
+        ["Remove-EtcdMember"] = "T | Remove-EtcdMember -Member $member",
+        ["Rename-EtcdMember"] = "T | Rename-EtcdMember -Member $member -NewName renamed",
+        ["Repair-EtcdMember"] = "T | Repair-EtcdMember -Member $member",
+        ["Restart-EtcdMember"] = "T | Restart-EtcdMember -Member $member",
+        ["Restore-EtcdCluster"] = "T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"",
+        ["Start-EtcdMember"] = "T | Start-EtcdMember -Member $member",
+        ["Stop-EtcdMember"] = "T | Stop-EtcdMember -Member $member",
+        ["Test-EtcdSnapshot"] = "Test-EtcdSnapshot ./snapshot.db -Live (T) -Boot -Member $member",
+        ["Undo-EtcdUpdate"] = "T | Undo-EtcdUpdate",
+        ["Uninstall-EtcdCluster"] = "T | Uninstall-EtcdCluster",
+        ["Uninstall-EtcdMember"] = "T | Uninstall-EtcdMember -Member $member",
+        ["Unlock-EtcdHost"] = "T | Unlock-EtcdHost -Member $member",
+        ["Unregister-EtcdBackupSchedule"] = "T | Unregister-EtcdBackupSchedule",
+        ["Update-EtcdCertificate"] = "T | Update-EtcdCertificate",
+        ["Update-EtcdCertificateAuthority"] = "T | Update-EtcdCertificateAuthority",
+        ["Update-EtcdCluster"] = "T | Update-EtcdCluster -EtcdVersion 3.5.30",
+        ["Update-EtcdExternalConfig"] = "T | Update-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10",
+    };
+
+    /// <summary>Saves the plan and the snapshot that some rows need, while the cluster is healthy.</summary>
+    public static void Prepare(OperatorFolder folder) => folder.Succeed("""
+        $changed = T
+        $changed.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('quota-backend-bytes=4294967296')
+        $changed | Get-EtcdPlan | Export-EtcdPlan ./plan.json -Force
+        T | Backup-EtcdCluster ./backups | Out-Null
+        Copy-Item (Get-ChildItem ./backups -Recurse -Filter *.db)[-1] ./snapshot.db
+        """);
+
+    /// <summary>Runs every cmdlet, and requires that none changes a manifest, a certificate, the data or an etcd process.</summary>
+    /// <param name="folder">The operator's folder.</param>
+    /// <param name="member">The member that commands are aimed at.</param>
+    /// <param name="watched">The hosts that must stay as they are. Their etcd must not be in a crash loop.</param>
+    /// <param name="refusal">The error id that every cmdlet must fail with.</param>
+    /// <param name="exceptions">Cmdlets with another outcome: an error id, "" for success, or -WhatIf for a cmdlet that is allowed and
+    /// would change the situation.</param>
+    public static void Run(
+        OperatorFolder folder, string member, IReadOnlyList<LabHost> watched, string refusal, Dictionary<string, string> exceptions)
+    {
+        IEnumerable<string> changing = folder.Succeed("""
+            Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
+                ForEach-Object Name
+            """).As<string>();
+        Assert.Equal(changing.Except(WorkstationOnly).Order(), Scripts.Keys.Order());
+        Assert.Empty(exceptions.Keys.Except(Scripts.Keys));
+
+        string[] before = [.. watched.Select(State)];
+        folder.Succeed($"$member = '{member}'");
+        List<string> wrong = [];
+        foreach ((string name, string script) in Scripts)
+        {
+            string expected = exceptions.GetValueOrDefault(name, refusal);
+            bool isWhatIf = expected == "-WhatIf";
+            string actual = folder.ErrorOf(isWhatIf ? script + " -WhatIf" : script);
+            if (actual != (isWhatIf ? "" : expected))
+            {
+                wrong.Add($"{name}: expected '{expected}', got '{actual}'");
+            }
+        }
+
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+        Assert.Equal(before, watched.Select(State));
+    }
+
+    private static string State(LabHost host) => host.Root("""
+        find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -exec sha256sum {} + 2>/dev/null | sort
+        stat -c %i /var/lib/etcd/member 2>/dev/null || :
+        pgrep -x etcd || :
+        """);
+}

@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests.Lab;
+
+/// <summary>An operator's folder, with <c>etcd.yaml</c> and its staging folder, and a session that asks no questions. In scripts,
+/// <c>T</c> imports the topology file as it is at that moment.</summary>
+internal sealed class OperatorFolder : IDisposable
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
+
+    private readonly LabSession _session = new();
+
+    private OperatorFolder(string path)
+    {
+        Path = path;
+        _session.Run(Prologue).RequireNoErrors();
+    }
+
+    public string Path { get; }
+
+    public string TopologyFile => Path + "/etcd.yaml";
+
+    public string Staging => Path + "/etcd-staging";
+
+    private string Prologue => $"$ConfirmPreference = 'None'; Set-Location '{Path}'; function global:T {{ Import-EtcdTopology ./etcd.yaml }}";
+
+    /// <summary>Builds a cluster with Install-EtcdCluster.</summary>
+    /// <param name="path">A folder that does not exist yet.</param>
+    /// <param name="members">Such as <c>b0=10.0.0.7</c>; by default the lab's first three hosts.</param>
+    /// <param name="imageTag">By default the lab's newest etcd 3.5.</param>
+    /// <param name="kubernetesVersion">By default the lab's.</param>
+    public static OperatorFolder Build(
+        string path, string? members = null, string imageTag = "$lab.ImageTag", string kubernetesVersion = "$lab.KubernetesVersion")
+    {
+        Directory.CreateDirectory(path);
+        var folder = new OperatorFolder(path);
+        members ??= string.Join(", ", LabEnvironment.Hosts().Select(h => $"{h.Name}={h.Address}"));
+        folder.Succeed($"""
+            $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
+            New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -KeyAlgorithm ECDSA-P256 -SshUser ubuntu `
+                -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}' | Export-EtcdTopology ./etcd.yaml
+            T | Install-EtcdCluster -SkipHostCheck
+            """);
+        return folder;
+    }
+
+    /// <summary>A colleague's copy of this folder, as it is now.</summary>
+    public OperatorFolder Copy(string suffix)
+    {
+        WorkstationFiles.Copy(Path, Path + suffix);
+        return new(Path + suffix);
+    }
+
+    public ScriptResult Run(string script) => _session.Run(script, Timeout);
+
+    public ScriptResult Succeed(string script) => Run(script).RequireNoErrors();
+
+    /// <summary>The id of the script's first error; empty if there is none.</summary>
+    public string ErrorOf(string script) => Run(script).Errors is [{ } error, ..] ? error.FullyQualifiedErrorId.Split(',')[0] : "";
+
+    /// <summary>Runs the refresh command that the script's error recommends, exactly as it is printed.</summary>
+    public void RefreshAsAdvisedBy(string script)
+    {
+        string advice = Run(script).Errors[0].ErrorDetails.RecommendedAction;
+        Succeed(advice[advice.IndexOf("$topology = ", StringComparison.Ordinal)..]);
+    }
+
+    /// <summary>Runs a script in a process of its own, and kills that process when a condition holds on a host.</summary>
+    /// <param name="script">The script.</param>
+    /// <param name="host">The host to watch.</param>
+    /// <param name="condition">A shell command that succeeds when the moment has come.</param>
+    public void RunAndKill(string script, LabHost host, string condition)
+    {
+        File.WriteAllText(Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{Prologue}\n{script}");
+        using Process process = Pwsh.Start("-File", Path + ".ps1");
+        try
+        {
+            host.Root($"for try in $(seq 3600); do if {condition}; then exit 0; fi; sleep 0.05; done; exit 1", timeoutSec: 240);
+        }
+        finally
+        {
+            process.Kill();
+            process.WaitForExit();
+        }
+    }
+
+    public void RequireNoDrift() => Assert.Empty(Succeed("T | Compare-EtcdCluster").Output);
+
+    public void Dispose() => _session.Dispose();
+}

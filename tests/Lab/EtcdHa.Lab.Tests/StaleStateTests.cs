@@ -1,0 +1,59 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Rule 3: a stale topology or staging folder never replaces something newer on the hosts.</summary>
+[Collection<OwnCluster>]
+public sealed class StaleStateTests(OwnClusters clusters)
+{
+    private const string Stale = "LocalStateStale";
+
+    private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
+
+    [LabFact]
+    public void D7_Rule3_No_command_undoes_the_renewal_or_the_restore_of_a_colleague()
+    {
+        using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
+        HostChangingCommands.Prepare(stale);
+        using OperatorFolder colleague = stale.Copy("-colleague");
+        colleague.Succeed("T | Update-EtcdCertificate -AddSan etcd.example.org");
+
+        Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
+        colleague.RequireNoDrift();
+        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new()
+        {
+            ["Clear-EtcdAlarm"] = "",
+            ["Copy-EtcdClientFiles"] = "",
+            ["Install-EtcdImage"] = "",
+            ["Install-EtcdKubeletService"] = "",
+            ["Move-EtcdLeader"] = "-WhatIf",
+            ["Optimize-EtcdDatabase"] = "-WhatIf",
+            ["Register-EtcdBackupSchedule"] = "-WhatIf",
+            ["Remove-EtcdMember"] = "-WhatIf",
+            ["Restart-EtcdMember"] = "-WhatIf",
+            ["Start-EtcdMember"] = "",
+            ["Stop-EtcdMember"] = "-WhatIf",
+            ["Test-EtcdSnapshot"] = "-WhatIf",
+            ["Uninstall-EtcdCluster"] = "-WhatIf",
+            ["Uninstall-EtcdMember"] = "-WhatIf",
+            ["Unlock-EtcdHost"] = "",
+            ["Unregister-EtcdBackupSchedule"] = "",
+            ["Update-EtcdExternalConfig"] = "-WhatIf",
+        });
+
+        // The API servers' certificate is not replaced by an older one either.
+        colleague.Succeed("T | Copy-EtcdClientFiles ubuntu@10.0.0.9");
+        Assert.Equal(Stale, stale.ErrorOf("T | Copy-EtcdClientFiles ubuntu@10.0.0.9"));
+
+        using (OperatorFolder refreshed = stale.Copy("-refreshed"))
+        {
+            refreshed.RefreshAsAdvisedBy("T | Install-EtcdCluster");
+            Assert.Equal(EtcdRunOutcome.Unchanged, refreshed.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+        }
+
+        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"");
+        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Copy-EtcdClientFiles"] = "" });
+        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
+        stale.RequireNoDrift();
+    }
+}

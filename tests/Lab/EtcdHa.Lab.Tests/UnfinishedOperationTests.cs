@@ -1,0 +1,131 @@
+using EtcdHa.Lab.Tests.Lab;
+using static EtcdHa.Lab.Tests.Lab.MemberData;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Rule 5: every command knows about a restore, an upgrade, a CA rotation or a join that is not finished.</summary>
+[Collection<OwnCluster>]
+public sealed class UnfinishedOperationTests(OwnClusters clusters)
+{
+    private const string Unfinished = "OperationUnfinished";
+    private const string Restore = "T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"";
+
+    private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
+
+    // These work with every unfinished operation of a cluster that has a quorum.
+    private static Dictionary<string, string> Unaffected => new()
+    {
+        ["Clear-EtcdAlarm"] = "",
+        ["Copy-EtcdClientFiles"] = "",
+        ["Install-EtcdImage"] = "",
+        ["Install-EtcdKubeletService"] = "",
+        ["Move-EtcdLeader"] = "-WhatIf",
+        ["Optimize-EtcdDatabase"] = "-WhatIf",
+        ["Register-EtcdBackupSchedule"] = "-WhatIf",
+        ["Restart-EtcdMember"] = "-WhatIf",
+        ["Restore-EtcdCluster"] = "EtcdStillServes",
+        ["Start-EtcdMember"] = "",
+        ["Stop-EtcdMember"] = "-WhatIf",
+        ["Test-EtcdSnapshot"] = "-WhatIf",
+        ["Uninstall-EtcdCluster"] = "-WhatIf",
+        ["Uninstall-EtcdMember"] = "-WhatIf",
+        ["Unlock-EtcdHost"] = "",
+        ["Unregister-EtcdBackupSchedule"] = "",
+        ["Update-EtcdExternalConfig"] = "-WhatIf",
+    };
+
+    [LabFact]
+    public void D4_Rule5_An_interrupted_restore_stops_other_commands_and_a_finished_restore_is_never_resumed()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("ctl put kept snapshot");
+        HostChangingCommands.Prepare(folder);
+        LoseHost([.. Hosts]);
+        folder.RunAndKill(Restore, Hosts[2], "[ -e /var/lib/etcd/restore/started ]");
+        folder.Succeed("T | Unlock-EtcdHost");
+
+        Assert.Equal(Unfinished, folder.ErrorOf("T | Install-EtcdCluster"));
+        HostChangingCommands.Run(folder, "infra1", Hosts, Unfinished, new()
+        {
+            ["Copy-EtcdClientFiles"] = "",
+            ["Install-EtcdImage"] = "",
+            ["Restore-EtcdCluster"] = "-WhatIf",
+            ["Test-EtcdSnapshot"] = "-WhatIf",
+            ["Uninstall-EtcdCluster"] = "-WhatIf",
+            ["Unlock-EtcdHost"] = "",
+            ["Unregister-EtcdBackupSchedule"] = "",
+        });
+
+        // The restore is killed again, this time just before it cleans up.
+        Parallel.ForEach(Hosts, host => host.Root("cp -a /var/lib/etcd/restore /var/tmp/; : > /var/tmp/restore/started"));
+        folder.Succeed(Restore);
+        Parallel.ForEach(Hosts, host => host.Root("cp -a /var/tmp/restore /var/lib/etcd/"));
+        Hosts[0].Ctl("ctl del kept");
+        Assert.Equal("RestoreAlreadyFinished", folder.ErrorOf(Restore));
+        Assert.Equal("EtcdStillServes", folder.ErrorOf(Restore));
+
+        Parallel.ForEach(Hosts, host => host.Root("cp -a /var/tmp/restore /var/lib/etcd/"));
+        folder.Succeed("T | Install-EtcdCluster");
+        Assert.All(Hosts, host => Assert.Equal("member", host.Root("ls -A /var/lib/etcd")));
+    }
+
+    [LabFact]
+    public void D8_Rule5_Only_the_upgrade_changes_the_minor_version_and_a_held_upgrade_can_be_rolled_back()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14");
+        HostChangingCommands.Prepare(folder);
+        Assert.Equal("MinorVersionChange", folder.ErrorOf("$t = T; $t.ImageTag = '3.5.16-0'; $t | Install-EtcdCluster -WhatIf"));
+
+        folder.Succeed("T | Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast");
+
+        folder.RequireNoDrift();
+        LabHost held = Hosts.Single(host => host.Root($"grep -c etcd:3.4 {Manifest} || :") == "1");
+        HostChangingCommands.Run(folder, held.Name, Hosts, Unfinished, new(Unaffected)
+        {
+            ["Undo-EtcdUpdate"] = "-WhatIf",
+            ["Update-EtcdCertificate"] = "-WhatIf",
+            ["Update-EtcdCluster"] = "-WhatIf",
+        });
+        folder.Succeed("T | Undo-EtcdUpdate");
+        folder.RequireNoDrift();
+        Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+    }
+
+    [LabFact]
+    public void Rule5_An_interrupted_join_and_a_CA_rotation_are_known_on_every_workstation()
+    {
+        LabHost spare = LabEnvironment.Hosts(4)[3];
+        string add = $"T | Add-EtcdMember infra3={spare.Address}";
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        HostChangingCommands.Prepare(folder);
+        using OperatorFolder colleague = folder.Copy("-colleague");
+
+        // The learner is in the member list before the new host gets its certificates.
+        folder.RunAndKill(add, spare, "[ -e /etc/kubernetes/pki/etcd/ca.crt ]");
+        folder.Succeed("T | Unlock-EtcdHost");
+        spare.Root("rm -f /run/etcdha/lock");
+        Assert.Contains($"Add-EtcdMember 'infra3={spare.Address}'", colleague.Run("T | Install-EtcdCluster").Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
+        {
+            ["Add-EtcdMember"] = "EtcdMembersDiffer",
+            ["Register-EtcdBackupSchedule"] = Unfinished,
+            ["Remove-EtcdMember"] = "EtcdMembersDiffer",
+            ["Repair-EtcdMember"] = "EtcdMembersDiffer",
+            ["Update-EtcdExternalConfig"] = Unfinished,
+        });
+        folder.Succeed(add);
+        folder.RequireNoDrift();
+        Assert.Equal("LocalStateStale", colleague.ErrorOf("T | Install-EtcdCluster"));
+        folder.Succeed("T | Remove-EtcdMember -Member infra3");
+
+        folder.Succeed("T | Update-EtcdCertificateAuthority -Pass Trust -SkipSnapshot");
+        folder.RequireNoDrift();
+        HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
+        {
+            ["Restore-EtcdCluster"] = Unfinished,
+            ["Update-EtcdExternalConfig"] = Unfinished,
+        });
+        Assert.Equal(Unfinished, folder.ErrorOf(add));
+        Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+    }
+}
