@@ -1,5 +1,7 @@
 using EtcdHa.Core.Kubeadm;
+using EtcdHa.Core.Releases;
 using EtcdHa.Core.Topology;
+using EtcdHa.Core.Yaml;
 
 namespace EtcdHa.Core.Files;
 
@@ -8,9 +10,11 @@ internal static class TopologyStore
     /// <summary>Reads a topology file; relative paths in it become relative to the file.</summary>
     /// <exception cref="EtcdTopologyException">The file is not a topology, with line and column; <c>TopologyFileUnreadable</c>: it cannot
     /// be read.</exception>
-    public static EtcdTopology Load(string path)
+    public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
+
+    // The topology as it is when read from that path.
+    private static EtcdTopology At(string path, EtcdTopology topology)
     {
-        EtcdTopology topology = TopologyFile.Read(WorkstationFile.Read(path), path);
         string folder = Path.GetDirectoryName(path) ?? "";
         string AbsolutePath(string file) => file.StartsWith('~') ? file : Path.GetFullPath(file, folder);
         IReadOnlyList<string>? Absolute(IReadOnlyList<string>? files) => files?.Select(AbsolutePath).ToArray();
@@ -44,76 +48,83 @@ internal static class TopologyStore
         };
     }
 
-    /// <summary>Brings a topology file to a cluster whose member changed. One that was written by hand stays: comments would be
-    /// lost.</summary>
-    /// <param name="wanted">The topology now.</param>
-    /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
-    /// <returns>False when it stays.</returns>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
-    public static bool Follow(string path, EtcdTopology wanted, EtcdMember changed) => Update(path, old =>
-    {
-        EtcdMember? same = old.Members.FirstOrDefault(m => m.Name == changed.Name)
-            ?? old.Members.FirstOrDefault(m => m.Address == changed.Address);
-
-        // One that leads to the same host stays as the file has it.
-        bool isSameWay = $"{same?.SshTarget}" == $"{changed.SshTarget}"
-            && same?.SshTarget?.HostKeyFingerprint == changed.SshTarget?.HostKeyFingerprint;
-        EtcdSshTarget? way = isSameWay ? same?.SshTarget : changed.SshTarget;
-        return old with
-        {
-            ClusterId = wanted.ClusterId,
-            InitialClusterToken = old is { InitialClusterToken: null, IsTokenGenerated: true } ? null : wanted.InitialClusterToken,
-            Members = !wanted.Members.Any(m => m.Name == changed.Name) ? [.. old.Members.Where(m => m.Name != changed.Name)]
-                : same is null ? [.. old.Members, changed]
-                : [.. old.Members.Select(m => m != same ? m : m with { Name = changed.Name, Address = changed.Address, SshTarget = way })],
-        };
-    });
-
-    /// <summary>Brings a topology file to a cluster that has another version. One that was written by hand stays.</summary>
-    /// <param name="wanted">The topology now.</param>
-    /// <returns>False when it stays.</returns>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
-    public static bool FollowVersion(string path, EtcdTopology wanted) => Update(path, old => old with
-    {
-        KubernetesVersion = wanted.KubernetesVersion,
-        KubeadmApiVersion = wanted.KubeadmApiVersion,
-        ImageTag = wanted.ImageTag,
-        ExtraArgs = wanted.ExtraArgs,
-        Members =
-        [
-            .. old.Members.Select(
-                m => wanted.Members.FirstOrDefault(w => w.Name == m.Name) is { } now ? m with { ExtraArgs = now.ExtraArgs } : m),
-        ],
-    });
-
-    public static bool Update(string path, Func<EtcdTopology, EtcdTopology> change)
+    /// <summary>Changes a topology file in place. Only the values that change are edited: comments, key order, quoting, relative paths,
+    /// line endings, byte order mark and file mode stay.</summary>
+    /// <param name="change">Receives the topology as <see cref="Load"/> returns it.</param>
+    /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file is unchanged.</exception>
+    public static void Update(string path, Func<EtcdTopology, EtcdTopology> change)
     {
         string text = WorkstationFile.Read(path);
-        EtcdTopology old = TopologyFile.Read(text, path);
-        if (TopologyFile.Write(old) != text)
+        EtcdTopology old = At(path, TopologyFile.Read(text, path));
+        EtcdTopology desired = change(old);
+
+        // If the smallest edit is not enough, the second attempt also rewrites values that the file only spells differently.
+        string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
+            ?? throw new EtcdStagingException("TopologyFileUnwritable", path, "its YAML layout cannot be edited in place");
+        WorkstationFile.WriteWhole(path, edited, keepEncoding: true);
+
+        string? Edit(YamlTree before)
         {
-            return false;
+            try
+            {
+                string result = YamlEditor.Apply(text, before, Tree(desired));
+                EtcdTopology read = At(path, TopologyFile.Read(result, path));
+                return TopologyFile.Write(read) == TopologyFile.Write(At(path, desired)) ? result : null;
+            }
+            catch (Exception e) when (e is YamlTreeException or EtcdTopologyException)
+            {
+                return null;
+            }
         }
 
-        WorkstationFile.Write(TopologyFile.Write(change(old)), path, replace: true);
-        return true;
+        // The default API version depends on the Kubernetes version, so a file that spells it out must follow an upgrade.
+        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TopologyFile.Write(topology)
+            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.Differing(topology) is null
+                ? $"kubeadmApiVersion: {api}\n" : ""));
+    }
+
+    /// <summary>The topology of a file; null if the file is missing or is not a valid topology.</summary>
+    public static EtcdTopology? TryLoad(string path)
+    {
+        try
+        {
+            return TopologyRules.Validate(Load(path)).Topology;
+        }
+        catch (EtcdTopologyException)
+        {
+            return null;
+        }
     }
 
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: it cannot be read.</exception>
     public static KubeadmConfigText LoadKubeadmConfig(string path) =>
         new(path, WorkstationFile.Read(path));
 
-    /// <summary>Writes a topology file, whole or not at all; the same bytes stay untouched.</summary>
+    /// <summary>Writes a topology file atomically. A file that means the same is not touched; another topology is edited in
+    /// place.</summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a file that differs is there and <paramref name="replace"/> is
     /// false; <c>TopologyFileUnwritable</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: what is there cannot be compared.</exception>
     public static void Export(EtcdTopology topology, string path, bool withSchema, bool replace)
     {
-        bool isUndecided = topology is { InitialClusterToken: null, IsTokenGenerated: true };
-        WorkstationFile.Write(TopologyFile.Write(topology with { IsTokenGenerated = isUndecided }), path, replace);
+        topology = Exported(topology);
+        if (TryLoad(path) is not { } existing)
+        {
+            WorkstationFile.Write(TopologyFile.Write(topology), path, replace);
+        }
+        else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
+        {
+            Update(path, _ => replace ? topology : throw new EtcdStagingException("TopologyFileExists", path));
+        }
+
         if (withSchema)
         {
             WorkstationFile.WriteWhole(Path.Combine(Path.GetDirectoryName(path)!, TopologyFile.SchemaFileName), TopologyFile.Schema);
         }
     }
+
+    // An exported token counts as given, whoever generated it.
+    private static EtcdTopology Exported(EtcdTopology topology)
+        => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace EtcdHa.Core.Files;
 
 /// <summary>Files of text that the operator names: topologies, plans, reports, configurations. They hold no secret.</summary>
@@ -38,7 +40,8 @@ internal static class WorkstationFile
     /// <summary>Writes a file beside the one a link leads to, and renames it over that. The same bytes stay untouched. None of it is a
     /// secret: the umask decides who reads it.</summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
-    public static void WriteWhole(string path, string text)
+    /// <remarks>An existing file keeps its mode. With <paramref name="keepEncoding"/> it also keeps its byte order mark.</remarks>
+    public static void WriteWhole(string path, string text, bool keepEncoding = false)
     {
         try
         {
@@ -53,7 +56,12 @@ internal static class WorkstationFile
             string temporary = $"{target}.{Guid.NewGuid():N}.tmp";
             try
             {
-                File.WriteAllText(temporary, text);
+                File.WriteAllText(temporary, text, keepEncoding ? EncodingOf(target) : new UTF8Encoding());
+                if (!OperatingSystem.IsWindows() && File.Exists(target))
+                {
+                    File.SetUnixFileMode(temporary, File.GetUnixFileMode(target));
+                }
+
                 File.Move(temporary, target, overwrite: true);
             }
             finally
@@ -65,6 +73,13 @@ internal static class WorkstationFile
         {
             throw new EtcdStagingException(e, "TopologyFileUnwritable", path, e.Message);
         }
+    }
+
+    private static Encoding EncodingOf(string path)
+    {
+        using var reader = new StreamReader(path, new UTF8Encoding(), detectEncodingFromByteOrderMarks: true);
+        reader.Peek();
+        return reader.CurrentEncoding;
     }
 
     private static EtcdTopologyException Unreadable(Exception e, string path) => new(e, "TopologyFileUnreadable", path, e.Message);

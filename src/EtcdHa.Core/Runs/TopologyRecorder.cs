@@ -23,11 +23,7 @@ internal static class TopologyRecorder
             StagedTopology.Write(change(staged), stagingPath);
         }
 
-        if (topology.Path is { } path && path != new StagingFolder(stagingPath).TopologyPath && !TopologyStore.Update(path, change))
-        {
-            warn($"{path} could not be updated. Refresh it from the hosts: {RefreshCommand.For(topology, stagingPath)}");
-        }
-
+        RecordInFile(topology, stagingPath, change, warn);
         return change(topology);
     }
 
@@ -50,5 +46,24 @@ internal static class TopologyRecorder
         return health.Any(row => row.HasQuorum == true && row.ClusterId == id) && StagedTopology.Find(stagingPath) is not null
             ? RecordClusterId(topology, stagingPath, id, warn)
             : topology;
+    }
+
+    /// <summary>Applies one change to the operator's file only, for a command that writes the staged copy itself.</summary>
+    /// <inheritdoc cref="Record" path="/param"/>
+    public static void RecordInFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    {
+        if (topology.Path is not { } path || path == new StagingFolder(stagingPath).TopologyPath)
+        {
+            return;
+        }
+
+        try
+        {
+            TopologyStore.Update(path, change);
+        }
+        catch (EtcdHaException e)
+        {
+            warn($"The topology file was not updated. {e.Message} Fix that, then run: {RefreshCommand.For(topology, stagingPath)}");
+        }
     }
 }

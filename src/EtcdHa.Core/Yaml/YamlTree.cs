@@ -9,6 +9,15 @@ internal abstract record YamlTree(int Line, int Column)
     /// <summary>Deeper than any topology; keeps a hostile file from exhausting the stack.</summary>
     private const int MaxDepth = 32;
 
+    /// <summary>The index in the text at which the node starts.</summary>
+    public int Start { get; init; }
+
+    /// <summary>The index in the text after the node's last character.</summary>
+    public int End { get; init; }
+
+    /// <summary>True for a list in brackets or a mapping in braces.</summary>
+    public bool IsFlow { get; init; }
+
     /// <summary>Reads the one document of a text. Anchors, aliases and tags are refused: a file that says the same thing in its own words
     /// everywhere is readable in a review.</summary>
     /// <exception cref="YamlTreeException">Not YAML, or YAML of a kind not read here.</exception>
@@ -96,24 +105,28 @@ internal abstract record YamlTree(int Line, int Column)
         if (start is Scalar scalar)
         {
             parser.MoveNext();
-            return new YamlScalar(scalar.Value, scalar.Style == ScalarStyle.Plain, line, column);
+            return new YamlScalar(scalar.Value, scalar.Style == ScalarStyle.Plain, line, column)
+            {
+                Start = (int)start.Start.Index,
+                End = (int)start.End.Index,
+            };
         }
 
         if (parser.TryConsume<SequenceStart>(out _))
         {
             List<YamlTree> items = [];
-            while (!parser.TryConsume<SequenceEnd>(out _))
+            while (!parser.Accept<SequenceEnd>(out _))
             {
                 items.Add(ReadNode(parser, depth + 1, anchors));
             }
 
-            return new YamlList(items, line, column);
+            return WithRange(new YamlList(items, line, column), start, parser.Consume<SequenceEnd>(), items.LastOrDefault());
         }
 
         parser.Consume<MappingStart>();
         List<(YamlScalar Key, YamlTree Value)> entries = [];
         HashSet<string> merged = new(StringComparer.Ordinal);
-        while (!parser.TryConsume<MappingEnd>(out _))
+        while (!parser.Accept<MappingEnd>(out _))
         {
             YamlTree node = ReadNode(parser, depth + 1, anchors);
             YamlScalar key = node as YamlScalar
@@ -137,7 +150,14 @@ internal abstract record YamlTree(int Line, int Column)
             }
         }
 
-        return new YamlMap(entries, line, column);
+        return WithRange(new YamlMap(entries, line, column), start, parser.Consume<MappingEnd>(), entries.LastOrDefault().Value);
+    }
+
+    // The end event of a block collection is at the next token, after any comments. The collection ends with its last child.
+    private static YamlTree WithRange(YamlTree node, ParsingEvent start, ParsingEvent end, YamlTree? last)
+    {
+        bool isFlow = start is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow };
+        return node with { Start = (int)start.Start.Index, End = isFlow ? (int)end.Start.Index + 1 : last?.End ?? 0, IsFlow = isFlow };
     }
 
     // The first of several mappings holds.

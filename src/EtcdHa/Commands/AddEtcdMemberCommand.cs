@@ -14,7 +14,7 @@ namespace EtcdHa.Commands;
 /// cluster is steady, and then all members must have the same data. Members that run are not restarted.</para>
 /// <para>Add members one at a time, up to 3, 5 or 7: an even number survives no more losses than one less. While a member is down none can
 /// be added; replace it with Repair-EtcdMember, or remove it first. etcd 3.3 and older know no learners and are refused.</para>
-/// <para>The result carries the new topology; the staging folder has it, too, and so has its file, unless that was written by hand. API
+/// <para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API
 /// servers learn of the new member by Update-EtcdExternalConfig.</para>
 /// </remarks>
 /// <example>

@@ -1,6 +1,5 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Etcd;
-using EtcdHa.Core.Files;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Hosts.Certificates;
 using EtcdHa.Core.Locks;
@@ -11,7 +10,7 @@ using EtcdHa.Core.Remote;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
-using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
@@ -269,40 +268,12 @@ internal sealed class ClusterWork(
     public Task<ClusterView> LookAsync(ClusterHealth health, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => new ClusterWatch(topology, health, Hosts, TimeProvider.System).LookAsync(members, cancellationToken);
 
-    /// <summary>Brings the topology's file to a cluster that changed; what keeps it from that is told.</summary>
-    /// <param name="changed">As for <see cref="TopologyStore.Follow"/>.</param>
-    public void FollowFile(EtcdTopology wanted, EtcdMember changed) => FollowFile(
-        wanted, path => TopologyStore.Follow(path, wanted, changed), "cluster",
-        $"what {stagingPath} now has in topology.yaml: clusterId: {wanted.ClusterId}, its initialClusterToken if it names one, and its "
-        + "members");
+    /// <summary>Records a change in the operator's topology file, or warns that the file cannot be written.</summary>
+    public void FollowFile(Func<EtcdTopology, EtcdTopology> change)
+        => TopologyRecorder.RecordInFile(topology, stagingPath, change, pipeline.WriteWarning);
 
-    /// <param name="follow">Changes the file; false where it stays.</param>
-    /// <param name="old">What the file has that the cluster has no more.</param>
-    /// <param name="missing">What to write there.</param>
-    public void FollowFile(EtcdTopology wanted, Func<string, bool> follow, string old, string missing)
-    {
-        if (wanted.Path is not { } path || path == new StagingFolder(stagingPath).TopologyPath)
-        {
-            return;
-        }
-
-        bool follows;
-        try
-        {
-            follows = follow(path);
-        }
-        catch (EtcdHaException)
-        {
-            // The cluster has changed: that is told, whatever became of the file.
-            follows = false;
-        }
-
-        if (!follows)
-        {
-            pipeline.WriteWarning(
-                $"{path} still has the old {old}, as it was written by hand or cannot be written. Write there {missing}.");
-        }
-    }
+    /// <summary>Records the cluster's identity and a member that changed in the operator's topology file.</summary>
+    public void FollowFile(EtcdTopology wanted, EtcdMember changed) => FollowFile(file => file.WithMemberOf(wanted, changed));
 
     public async ValueTask DisposeAsync()
     {

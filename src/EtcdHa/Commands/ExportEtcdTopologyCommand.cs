@@ -10,6 +10,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>UTF-8 without byte order mark, LF, fixed order of keys, only what differs from the defaults: the same topology gives the same
 /// bytes. The file holds no secret. etcd-topology.schema.json is written beside it for editors, unless -NoSchema is given.</para>
+/// <para>An existing file that describes the same topology is not changed. With -Force, a file that describes another topology is edited
+/// in place and keeps its comments and line endings.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write a topology file</summary>

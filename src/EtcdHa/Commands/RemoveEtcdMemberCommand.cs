@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 /// <para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</para>
 /// <para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not
 /// touched.</para>
-/// <para>The result carries the new topology; the staging folder has it, too, and so has its file, unless that was written by hand. API
+/// <para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API
 /// servers learn of it by Update-EtcdExternalConfig.</para>
 /// </remarks>
 /// <example>

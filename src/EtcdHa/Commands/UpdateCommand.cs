@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using EtcdHa.Core.Files;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
@@ -208,10 +208,7 @@ public abstract class UpdateCommand : PlanCommand
         // Failed: no host was changed.
         if (ended.Outcome != EtcdRunOutcome.Failed)
         {
-            cluster.FollowFile(
-                link, path => TopologyStore.FollowVersion(path, link), "version",
-                $"kubernetesVersion: {link.KubernetesVersion}, imageTag: {link.ImageTag}, and the extraArgs of "
-                + new StagingFolder(cluster.StagingPath).TopologyPath);
+            cluster.FollowFile(file => file.WithVersionOf(link));
         }
 
         cluster.Pipeline.WriteObject(ended);

@@ -36,28 +36,31 @@ public sealed class TopologyStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_file_follows_its_clusters_members_in_their_order_unless_it_was_written_by_hand()
+    public void A_file_follows_its_clusters_members_in_their_order()
     {
         EtcdTopology old = Samples.Page();
         TopologyStore.Export(old, File1, withSchema: false, replace: false);
         EtcdTopology replaced = old with { ClusterId = "beef" };
         var added = new EtcdMember("infra9", "10.0.0.99");
 
-        Assert.True(TopologyStore.Follow(File1, replaced, old.Members[0]));
+        TopologyStore.Update(File1, file => file.WithMemberOf(replaced, old.Members[0]));
         Assert.Equal(("beef", old.Members[0]), (TopologyStore.Load(File1).ClusterId, TopologyStore.Load(File1).Members[0]));
-        Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members, added] }, added));
+        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members, added] }, added));
         Assert.Equal([.. old.Members, added], TopologyStore.Load(File1).Members);
-        Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
+        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
         Assert.Equal([.. old.Members.Skip(1), added], TopologyStore.Load(File1).Members);
 
         EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare") };
-        Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
+        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
         EtcdMember renamed = moved with { Name = "web" };
-        Assert.True(TopologyStore.Follow(File1, replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
+        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
         Assert.Equal([.. old.Members.Skip(1), renamed], TopologyStore.Load(File1).Members);
 
         File.AppendAllText(File1, "# ours\n");
-        Assert.False(TopologyStore.Follow(File1, replaced, added));
+        TopologyStore.Update(File1, file => file.WithMemberOf(old, renamed));
+        Assert.Equal(old.Members.Skip(1), TopologyStore.Load(File1).Members);
+        Assert.Equal("beef", TopologyStore.Load(File1).ClusterId);
+        Assert.EndsWith("# ours\n", File.ReadAllText(File1), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -115,19 +118,20 @@ public sealed class TopologyStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_file_follows_to_another_version_unless_it_was_written_by_hand()
+    public void A_file_follows_to_another_version()
     {
         EtcdTopology page = Samples.Page() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
         TopologyStore.Export(page with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
         EtcdTopology wanted = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
 
-        Assert.True(TopologyStore.FollowVersion(File1, wanted));
+        TopologyStore.Update(File1, file => file.WithVersionOf(wanted));
         EtcdTopology now = TopologyStore.Load(File1);
         Assert.Equal(("3.5.30-0", "9"), (now.ImageTag, Assert.Single(now.ExtraArgs).Value));
         Assert.DoesNotContain(_folder.Path, File.ReadAllText(File1), StringComparison.Ordinal);
 
         File.AppendAllText(File1, "# ours\n");
-        Assert.False(TopologyStore.FollowVersion(File1, page));
+        TopologyStore.Update(File1, file => file.WithVersionOf(page));
+        Assert.Equal(page.ImageTag, TopologyStore.Load(File1).ImageTag);
     }
 
     [Fact]

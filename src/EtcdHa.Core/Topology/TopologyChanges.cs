@@ -1,0 +1,42 @@
+namespace EtcdHa.Core.Topology;
+
+/// <summary>What a command changes in the operator's topology file. Each change sets only the fields that the command decided.</summary>
+internal static class TopologyChanges
+{
+    /// <summary>Records the cluster's identity and one member.</summary>
+    /// <param name="file">The topology that the file holds.</param>
+    /// <param name="desired">The topology after the command.</param>
+    /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
+    public static EtcdTopology WithMemberOf(this EtcdTopology file, EtcdTopology desired, EtcdMember changed)
+    {
+        EtcdMember? old = file.Members.FirstOrDefault(m => m.Name == changed.Name)
+            ?? file.Members.FirstOrDefault(m => m.Address == changed.Address);
+        EtcdMember? now = old is null ? null : old with { Name = changed.Name, Address = changed.Address, SshTarget = changed.SshTarget };
+        return file with
+        {
+            ClusterId = desired.ClusterId ?? file.ClusterId,
+
+            // A file without a token leaves the token to the staging folder.
+            InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
+            Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
+                : now is null ? [.. file.Members, changed]
+                : [.. file.Members.Select(m => m == old ? now : m)],
+        };
+    }
+
+    /// <summary>Records the versions, and the extra arguments, whose names depend on the etcd version.</summary>
+    /// <param name="file">The topology that the file holds.</param>
+    /// <param name="desired">The topology after the command.</param>
+    public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with
+    {
+        KubernetesVersion = desired.KubernetesVersion,
+        KubeadmApiVersion = desired.KubeadmApiVersion,
+        ImageTag = desired.ImageTag,
+        ExtraArgs = desired.ExtraArgs,
+        Members =
+        [
+            .. file.Members.Select(
+                m => desired.Members.FirstOrDefault(d => d.Name == m.Name) is { } now ? m with { ExtraArgs = now.ExtraArgs } : m),
+        ],
+    };
+}
