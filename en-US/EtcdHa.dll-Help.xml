@@ -13,7 +13,7 @@
     <maml:description>
       <maml:para>A learner takes nothing from the quorum: whatever goes wrong before it votes, the cluster goes on as before, and the same command goes on where it was; one that never starts is taken out again. It votes once it is at most a hundredth of the entries behind and the cluster is steady, and then all members must have the same data. Members that run are not restarted.</maml:para>
       <maml:para>Add members one at a time, up to 3, 5 or 7: an even number survives no more losses than one less. While a member is down none can be added; replace it with Repair-EtcdMember, or remove it first. etcd 3.3 and older know no learners and are refused.</maml:para>
-      <maml:para>The result carries the new topology; the staging folder has it, too, and so has its file, unless that was written by hand. API servers learn of the new member by Update-EtcdExternalConfig.</maml:para>
+      <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of the new member by Update-EtcdExternalConfig.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4925,6 +4925,7 @@
     </command:details>
     <maml:description>
       <maml:para>UTF-8 without byte order mark, LF, fixed order of keys, only what differs from the defaults: the same topology gives the same bytes. The file holds no secret. etcd-topology.schema.json is written beside it for editors, unless -NoSchema is given.</maml:para>
+      <maml:para>An existing file that describes the same topology is not changed. With -Force, a file that describes another topology is edited in place and keeps its comments and line endings.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -9574,6 +9575,7 @@
       <maml:para>The cluster may have been made by kubeadm 1.13 to 1.37 or by hand, with etcd's flags in any form. The Kubernetes version is the one whose kubeadm writes the same manifests. What this module would write in another way is told in a warning and stays as it is; Compare-EtcdCluster shows it again, and Install-EtcdCluster -WhatIf what would be done about it.</maml:para>
       <maml:para>The staging folder gets the topology, the kubeadm configurations and the certificates. None of the members' private keys is written to the workstation; to ask etcd, a host's client key is read into memory. The CA's key comes with -IncludeCaKey only; without it no certificate can be made.</maml:para>
       <maml:para>Refused are an etcd beside its own API server, which kubeadm renews and upgrades itself, one that runs as a service of systemd, one without TLS, and a cluster with a member that never started.</maml:para>
+      <maml:para>With -Refresh, an existing topology file and its staging folder are updated from the hosts, for example after a colleague renewed certificates, changed members, upgraded or restored. The file is edited in place: members, cluster ID, token, versions, extra arguments and SANs become those of the hosts, so changes in the file that were never applied are undone. Comments, SSH settings and everything else stay. A refresh works without a quorum and with unreachable or wiped hosts, and it ignores a host that now belongs to another cluster. Members' keys that no longer match their certificates are deleted from the staging folder. A CA key that no longer matches is renamed to pki/etcd/retired-ca-*.key.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -9605,7 +9607,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have.</maml:para>
+            <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have. Ignored with -Refresh.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9701,7 +9703,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>A topology whose staging folder is not there: it says how the hosts are reached, and what the cluster is called.</maml:para>
+            <maml:para>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -9709,6 +9711,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Refresh</maml:name>
+          <maml:description>
+            <maml:para>Updates the topology's file and its existing staging folder from the hosts.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -9725,7 +9738,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have.</maml:para>
+            <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have. Ignored with -Refresh.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9833,7 +9846,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>A topology whose staging folder is not there: it says how the hosts are reached, and what the cluster is called.</maml:para>
+          <maml:para>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -9841,6 +9854,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Refresh</maml:name>
+        <maml:description>
+          <maml:para>Updates the topology's file and its existing staging folder from the hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -9857,7 +9882,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have.</maml:para>
+          <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have. Ignored with -Refresh.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9996,6 +10021,14 @@
         <dev:code>$topology | Import-EtcdCluster -StagingPath ./found-again -IncludeCaKey</dev:code>
         <dev:remarks>
           <maml:para>The hosts are the truth: what was lost on the workstation comes back, but for the members' keys.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Refresh a stale topology file and staging folder ----------</maml:title>
+        <dev:code>$topology = Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh</dev:code>
+        <dev:remarks>
+          <maml:para>Updates etcd.yaml and the etcd-staging folder beside it. Add -IncludeCaKey after a CA rotation.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -18445,7 +18478,7 @@
       <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
       <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
       <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
-      <maml:para>The result carries the new topology; the staging folder has it, too, and so has its file, unless that was written by hand. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
+      <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>

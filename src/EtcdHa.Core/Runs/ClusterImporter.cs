@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Hosts.DataDirectory;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
@@ -44,6 +45,14 @@ internal sealed partial class ClusterImporter(
         events.Progress(null, $"Asking {hosts.NameOf(seed)} for the members");
         FoundHost first = await FoundHost.AtAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
         IReadOnlyList<EtcdClusterMember> entries = await ListAsync(hosts, seed, first, cancellationToken);
+        if (entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished)
+        {
+            throw new EtcdClusterException(
+                "EtcdMemberUnfinished",
+                unfinished.Name is { Length: > 0 } name ? name : unfinished.Id,
+                string.Join(", ", unfinished.PeerUrls));
+        }
+
         EtcdMember[] members =
             [.. entries.Select(entry => entry.Name == first.Settings["name"] ? seed with { Name = entry.Name } : HostOf(entry))];
         var found = new ConcurrentDictionary<string, (FoundHost Host, IReadOnlyDictionary<string, string> Certificates)>();
@@ -68,6 +77,8 @@ internal sealed partial class ClusterImporter(
         EtcdTopology topology = read.Topology with
         {
             Name = known.Name,
+            ClusterId = await ClusterIdAsync(
+                hosts, seed, first, read.Topology, entries.First(e => e.Name == first.Settings["name"]), cancellationToken),
             Ssh = known.Ssh,
             Members = [.. read.Topology.Members.Select(m => m with { SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)) })],
         };
@@ -112,30 +123,45 @@ internal sealed partial class ClusterImporter(
     private static bool TrustsSeveral(IReadOnlyDictionary<string, string> certificates)
         => Pem.Certificates(certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName, "")).Count > 1;
 
-    private static string KeyPathOf(FoundHost host)
+    internal static string KeyPathOf(FoundHost host)
         => Path.ChangeExtension(host.CertificateFiles.First(f => f.Name == KubeadmCertificates.AuthorityName).Path, ".key");
 
-    private async Task<IReadOnlyList<EtcdClusterMember>> ListAsync(
+    /// <summary>Asks the etcd on one host for its members, with that host's client certificate.</summary>
+    public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(
         ClusterHosts hosts, EtcdMember seed, FoundHost first, CancellationToken cancellationToken)
+        => AskAsync(
+            hosts, seed, first, (probe, speaker, access) => probe.ListMembersAsync(known, speaker, access, cancellationToken),
+            cancellationToken);
+
+    // The data has the ID also without a quorum. etcd is asked if a volume puts the data in another place than its flag says.
+    private async Task<string?> ClusterIdAsync(
+        ClusterHosts hosts, EtcdMember seed, FoundHost first, EtcdTopology topology, EtcdClusterMember entry,
+        CancellationToken cancellationToken)
+    {
+        HostSession session = await hosts.OpenAsync(seed, cancellationToken);
+        DataDirectoryState data = await session.AskAsync(
+            DataDirectoryState.Query(topology, topology.Members.First(m => m.Name == entry.Name)), cancellationToken);
+        return data.Metadata is { } ids && EtcdIds.Hex(ids.MemberId) == entry.Id ? EtcdIds.Hex(ids.ClusterId)
+            : (await AskAsync(
+                hosts, seed, first, (probe, speaker, access) => probe.CheckAsync(known, speaker, access, cancellationToken),
+                cancellationToken)).ClusterId;
+    }
+
+    private async Task<T> AskAsync<T>(
+        ClusterHosts hosts, EtcdMember seed, FoundHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> ask,
+        CancellationToken cancellationToken)
     {
         MemberUrl url = first.ClientUrl;
         HostSession session = await hosts.OpenAsync(seed, cancellationToken);
         using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, first.CertificateFiles, cancellationToken)
             ?? throw new EtcdCertificateException("HostClientMissing", first.HostName, first.CertificateFiles[^2].Path);
-        EtcdMember speaker = seed with
+        EtcdMember speaker = Reached(seed) with
         {
             Address = url.Host,
             DnsName = null,
             ClientPort = url.Port,
         };
-        IReadOnlyList<EtcdClusterMember> entries = await new HealthProbe(etcd, connector, targets)
-            .ListMembersAsync(known, speaker, new(credentials, AnswerTime), cancellationToken);
-        return entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished
-            ? throw new EtcdClusterException(
-                "EtcdMemberUnfinished",
-                unfinished.Name is { Length: > 0 } name ? name : unfinished.Id,
-                string.Join(", ", unfinished.PeerUrls))
-            : entries;
+        return await ask(new HealthProbe(etcd, connector, targets), speaker, new(credentials, AnswerTime));
     }
 
     private static EtcdMember Reached(EtcdMember member)
@@ -163,11 +189,11 @@ internal sealed partial class ClusterImporter(
             PeerCertSans = NamesIn(certificates, KubeadmCertificates.PeerName),
         };
 
-    private static string[] NamesIn(IReadOnlyDictionary<string, string> certificates, string name)
+    internal static string[] NamesIn(IReadOnlyDictionary<string, string> certificates, string name)
         => [.. Certificate(certificates, name)?.Extensions.AlternativeNames
             .Where(n => n.Kind is AlternativeName.Dns or AlternativeName.IP).Select(n => n.Value) ?? []];
 
-    private static CertificateDocument? Certificate(IReadOnlyDictionary<string, string> certificates, string name)
+    internal static CertificateDocument? Certificate(IReadOnlyDictionary<string, string> certificates, string name)
         => certificates.TryGetValue(name, out string? pem) ? CertificateDocument.TryRead(pem, out _) : null;
 
     private static FoundSettings Settings(

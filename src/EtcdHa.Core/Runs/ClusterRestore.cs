@@ -108,6 +108,11 @@ internal sealed class ClusterRestore(
             return null;
         }
 
+        foreach (EtcdMember member in Members)
+        {
+            await LostMemberKeys.ReissueAsync(_wanted, member, request.StagingPath, hosts, clock.GetUtcNow(), cancellationToken);
+        }
+
         RestoreRevisions revisions = Members.Select(MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
             ?? RestoreRevisions.After(await NewestKnownAsync(cancellationToken), clock.GetUtcNow());
         await PrepareAsync(open, revisions, mayKeepRevision, cancellationToken);
@@ -207,7 +212,7 @@ internal sealed class ClusterRestore(
         EtcdQuorum now = (await _governor.LookAsync([], cancellationToken)).Quorum;
         if (now.HasQuorum == true)
         {
-            throw new EtcdClusterException("EtcdStillServes", request.Topology, now.Summary) { Subject = now };
+            throw new EtcdClusterException("EtcdStillServes", request.Topology) { Subject = now };
         }
 
         // Once their etcds run, they may serve.

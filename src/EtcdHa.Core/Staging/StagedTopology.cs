@@ -6,9 +6,9 @@ namespace EtcdHa.Core.Staging;
 /// that a script that makes its topology anew each time still writes the same bytes.</summary>
 internal static class StagedTopology
 {
-    /// <summary>The topology to go on with: as given, but with the folder's token when its own was made up.</summary>
-    /// <exception cref="EtcdStagingException"><c>StagingTokenDiffers</c>: the folder belongs to a build with another token;
-    /// <c>StagingFolderForeign</c>: it belongs to a cluster with no address in common, whose token and CA must not be taken.</exception>
+    /// <summary>The topology to work with: as given, but with what commands have recorded in the folder since.</summary>
+    /// <exception cref="EtcdStagingException"><c>StagingTokenDiffers</c>, <c>StagingClusterIdDiffers</c>: the topology or the folder is
+    /// stale; <c>StagingFolderForeign</c>: the folder belongs to a cluster with no address in common.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
     {
         if (FindOwn(topology, stagingPath) is not { } staged)
@@ -16,15 +16,22 @@ internal static class StagedTopology
             return topology;
         }
 
-        // Whoever makes the topology anew each time does not know that its members changed.
-        if (topology.ClusterId is null && staged.ClusterId is { } clusterId)
+        topology = RecordedFields.FromStaged(topology, staged);
+        if (IsUndecided(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsUndecided(topology)))
         {
-            topology = topology with { ClusterId = clusterId };
+            return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }
+                : (staged.ClusterId ?? topology.ClusterId) == topology.ClusterId ? topology
+                : throw Stale("StagingClusterIdDiffers", staged.ClusterId!, topology.ClusterId);
         }
 
-        return IsUndecided(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsUndecided(topology)) ? topology
-            : topology.IsTokenGenerated && staged.InitialClusterToken is { } token ? topology with { InitialClusterToken = token }
-            : throw new EtcdStagingException("StagingTokenDiffers", stagingPath, NameOf(staged), NameOf(topology));
+        // The cluster ID goes with the token.
+        string? clusterId = staged.ClusterId ?? (IsUndecided(topology) ? topology.ClusterId : null);
+        return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
+            ? topology with { InitialClusterToken = token, ClusterId = clusterId }
+            : throw Stale("StagingTokenDiffers", NameOf(staged), NameOf(topology));
+
+        EtcdStagingException Stale(string errorId, string inFolder, string inTopology)
+            => new(errorId, stagingPath, inFolder, inTopology, RefreshCommand.For(topology, stagingPath));
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: as with <see cref="Resolve"/>.</exception>

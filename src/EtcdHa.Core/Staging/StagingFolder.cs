@@ -12,6 +12,9 @@ namespace EtcdHa.Core.Staging;
 /// time.</summary>
 internal sealed class StagingFolder
 {
+    /// <summary>The start of the base name of a CA that a refresh found to be replaced.</summary>
+    public const string RetiredAuthority = "etcd/retired-ca-";
+
     private const string KubeadmConfigName = "kubeadmcfg.yaml";
     private const string ManifestName = "etcd.yaml";
     private const string CertificatesName = "pki";
@@ -39,6 +42,11 @@ internal sealed class StagingFolder
     public string AuthorityCertificatePath => AuthorityPath(KubeadmCertificates.AuthorityName, ".crt");
     public string AuthorityKeyPath => AuthorityPath(KubeadmCertificates.AuthorityName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
+
+    /// <summary>The base names of the CAs that a refresh found to be replaced.</summary>
+    public IEnumerable<string> RetiredAuthorities => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
+        .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
+        .Where(name => name.StartsWith(RetiredAuthority, StringComparison.Ordinal)).Distinct();
 
     /// <summary>Whether members are on their way to an older version of etcd: the cluster does not tell which they came from.</summary>
     public bool IsDowngrading
@@ -227,7 +235,7 @@ internal sealed class StagingFolder
 
     // Of the CA, and of the two it is made of while one takes the other's place.
     private IEnumerable<string> AuthorityPaths(params string[] extensions)
-        => StagedRotation.Names.Prepend(KubeadmCertificates.AuthorityName)
+        => StagedRotation.Names.Prepend(KubeadmCertificates.AuthorityName).Concat(RetiredAuthorities)
             .SelectMany(name => extensions.Select(extension => AuthorityPath(name, extension)));
 
     // Every certificate, key and request in a member's folder. A ca.key EtcdHa does not write there, but people copy it there by hand.

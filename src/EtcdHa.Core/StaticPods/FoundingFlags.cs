@@ -13,9 +13,12 @@ internal static class FoundingFlags
     /// <param name="found">The manifest on its host; null: none.</param>
     public static string Keep(EtcdTopology topology, string wanted, string? found)
         => found is not null
-            && (topology.ClusterId is null ? InitialClusterState.AreEquivalent(wanted, found) : Rest(found).SequenceEqual(Rest(wanted)))
+            && (topology.ClusterId is null ? InitialClusterState.AreEquivalent(wanted, found) : DifferAtMost(found, wanted))
             ? found
             : wanted;
+
+    /// <summary>True if two manifests differ in these flags only, or not at all.</summary>
+    public static bool DifferAtMost(string one, string other) => Rest(one).SequenceEqual(Rest(other));
 
     private static IEnumerable<string> Rest(string manifest)
         => manifest.Split('\n').Where(line => !line.StartsWith(Flags, StringComparison.Ordinal));

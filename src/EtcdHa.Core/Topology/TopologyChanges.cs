@@ -39,4 +39,27 @@ internal static class TopologyChanges
                 m => desired.Members.FirstOrDefault(d => d.Name == m.Name) is { } now ? m with { ExtraArgs = now.ExtraArgs } : m),
         ],
     };
+
+    /// <summary>Records everything that a refresh reads from the hosts.</summary>
+    /// <param name="file">The topology that the file holds.</param>
+    /// <param name="refreshed">The topology after the refresh.</param>
+    public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
+    {
+        ClusterId = refreshed.ClusterId,
+        InitialClusterToken = refreshed.InitialClusterToken,
+        IsTokenGenerated = refreshed.IsTokenGenerated,
+        ImageRepository = refreshed.ImageRepository,
+        KeyAlgorithm = refreshed.KeyAlgorithm,
+        CertificateValidity = refreshed.CertificateValidity,
+        CaCertificateValidity = refreshed.CaCertificateValidity,
+        HealthCheckTimeout = refreshed.HealthCheckTimeout,
+        ExtraEnvs = refreshed.ExtraEnvs,
+        ServerCertSans = refreshed.ServerCertSans,
+        PeerCertSans = refreshed.PeerCertSans,
+        Members =
+        [
+            .. refreshed.Members.Select(m => file.Members.FirstOrDefault(f => (f.Name, f.Address) == (m.Name, m.Address)) is { } listed
+                ? m with { SshTarget = listed.SshTarget } : m),
+        ],
+    };
 }

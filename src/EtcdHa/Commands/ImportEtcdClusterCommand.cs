@@ -8,6 +8,7 @@ using EtcdHa.Core.Ssh.Config;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -28,6 +29,12 @@ namespace EtcdHa.Commands;
 /// only; without it no certificate can be made.</para>
 /// <para>Refused are an etcd beside its own API server, which kubeadm renews and upgrades itself, one that runs as a service of systemd,
 /// one without TLS, and a cluster with a member that never started.</para>
+/// <para>With -Refresh, an existing topology file and its staging folder are updated from the hosts, for example after a colleague
+/// renewed certificates, changed members, upgraded or restored. The file is edited in place: members, cluster ID, token, versions, extra
+/// arguments and SANs become those of the hosts, so changes in the file that were never applied are undone. Comments, SSH settings and
+/// everything else stay. A refresh works without a quorum and with unreachable or wiped hosts, and it ignores a host that now belongs to
+/// another cluster. Members' keys that no longer match their certificates are deleted from the staging folder. A CA key that no longer
+/// matches is renamed to pki/etcd/retired-ca-*.key.</para>
 /// </remarks>
 /// <example>
 /// <summary>Take over a cluster</summary>
@@ -38,6 +45,11 @@ namespace EtcdHa.Commands;
 /// <summary>A new staging folder for a cluster of your own</summary>
 /// <code>$topology | Import-EtcdCluster -StagingPath ./found-again -IncludeCaKey</code>
 /// <para>The hosts are the truth: what was lost on the workstation comes back, but for the members' keys.</para>
+/// </example>
+/// <example>
+/// <summary>Refresh a stale topology file and staging folder</summary>
+/// <code>$topology = Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh</code>
+/// <para>Updates etcd.yaml and the etcd-staging folder beside it. Add -IncludeCaKey after a CA rotation.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = OfHost)]
 [OutputType(typeof(EtcdTopology))]
@@ -55,15 +67,20 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget SshTarget { get; set; } = null!;
 
-    /// <summary>A topology whose staging folder is not there: it says how the hosts are reached, and what the cluster is called.</summary>
+    /// <summary>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfTopology), ValidateNotNull]
     public EtcdTopology Topology { get; set; } = null!;
+
+    /// <summary>Updates the topology's file and its existing staging folder from the hosts.</summary>
+    [Parameter(ParameterSetName = OfTopology)]
+    public SwitchParameter Refresh { get; set; }
 
     /// <summary>The staging folder to make. Default: etcd-staging beside the topology's file, else in the current location.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have.</summary>
+    /// <summary>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have.
+    /// Ignored with -Refresh.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "found on the hosts")]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
@@ -98,7 +115,14 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         this.Require(SshTarget ?? (object)Topology, () =>
         {
             _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
-            ImportedStaging.RequireFree(_staging);
+            if (Refresh)
+            {
+                TopologyRules.Validate(Topology!);
+            }
+            else
+            {
+                ImportedStaging.RequireFree(_staging);
+            }
         });
         base.ProcessRecord();
     }
@@ -112,7 +136,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
     private protected override async Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        EtcdTopology known = Topology ?? KnownOf(SshTarget, Credential?.UserName);
+        EtcdTopology known = Refresh ? RecordedFields.FromFile(Topology, _staging) : Topology ?? KnownOf(SshTarget, Credential?.UserName);
         var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
         ISshConnector connector = _connections!.Through(hops => SshParameters.Connector(pipeline, hops));
         var importer = new ClusterImporter(known, connector, targets, new EtcdHealthClient(), ThrottleLimit);
@@ -120,7 +144,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         await using (var look = new ClusterWork(
             known, known.Members, _staging, ThrottleLimit, "Importing the cluster", pipeline, connector, targets))
         {
-            found = await importer.LookAsync(KubernetesVersion, look.Events, cancellationToken);
+            var refresher = new ClusterRefresher(known, _staging, importer, connector, targets, ThrottleLimit, look.Events);
+            found = Refresh
+                ? await refresher.LookAsync(cancellationToken)
+                : await importer.LookAsync(KubernetesVersion, look.Events, cancellationToken);
         }
 
         if (found is null)
@@ -131,16 +158,25 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         byte[]? key = null;
         try
         {
-            EtcdTopology topology = StagedTopology.Resolve(found.Topology, _staging);
+            EtcdTopology topology = Refresh ? found.Topology : StagedTopology.Resolve(found.Topology, _staging);
             string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
-            if (!await pipeline.ShouldProcessAsync(_staging, $"Import the cluster of {members}"))
+            if (!await pipeline.ShouldProcessAsync(_staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
             {
                 return;
             }
 
             key = IncludeCaKey ? await importer.ReadAuthorityKeyAsync(found, cancellationToken) : null;
-            ImportedStaging.Write(topology, _staging, found.Certificates with { AuthorityKey = key });
+            ImportedCertificates certificates = found.Certificates with { AuthorityKey = key };
             found.Warnings.ToList().ForEach(pipeline.WriteWarning);
+            if (Refresh)
+            {
+                new RefreshedStaging(new(_staging), topology, certificates, pipeline.WriteWarning).Write(DateTimeOffset.UtcNow);
+                TopologyRecorder.RecordInFile(topology, _staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
+                pipeline.WriteObject(topology);
+                return;
+            }
+
+            ImportedStaging.Write(topology, _staging, certificates);
             topology = topology with { Path = new StagingFolder(_staging).TopologyPath };
             await using var work = new ClusterWork(
                 topology, topology.Members, _staging, ThrottleLimit, "Comparing", pipeline, connector, targets);
@@ -161,7 +197,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             pipeline.WriteWarning(
                 "Not as this module makes it, and left as it is. Compare-EtcdCluster shows it again, Install-EtcdCluster would change it:"
                     + string.Concat(differences.GroupBy(d => d.Difference)
-                        .Select(same => $"\n  {string.Join(", ", same.Select(d => d.Member))}: {same.Key}")));
+                        .Select(same => $"\n  {string.Join(", ", same.Select(d => d.Member.Name).Distinct())}: {same.Key}")));
         }
     }
 

@@ -144,7 +144,8 @@ public abstract class MemberCommand : AsyncCmdlet
 
         // PowerShell also sets a record's properties: what was changed by hand is checked like a file.
         TopologyRules.Validate(topology);
-        EtcdTopology resolved = Staging == StagingUse.None ? topology : StagedTopology.Resolve(topology, staging);
+        EtcdTopology current = RecordedFields.FromFile(topology, staging);
+        EtcdTopology resolved = Staging == StagingUse.None ? current : StagedTopology.Resolve(current, staging);
         KnownTopology[] sharing = [.. _known.Where(k => k.Staging == staging)];
         if (sharing.FirstOrDefault(k => StagedTopology.AreEqual(k.Resolved, resolved)) is { } equal)
         {

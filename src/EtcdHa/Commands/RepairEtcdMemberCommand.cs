@@ -138,6 +138,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
             }
             else
             {
+                await LostMemberKeys.ReissueAsync(wanted, repaired, work.StagingPath, work.Hosts, DateTimeOffset.UtcNow, cancellationToken);
                 await LeaveAsync(membership);
             }
 

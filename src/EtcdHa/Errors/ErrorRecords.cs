@@ -30,6 +30,7 @@ internal static class ErrorRecords
             ["StagingAccessDenied"] = ErrorCategory.PermissionDenied,
             ["StagingAccessFailed"] = ErrorCategory.InvalidData,
             ["StagingCaKeyMissing"] = ErrorCategory.ObjectNotFound,
+            ["StagingClusterIdDiffers"] = ErrorCategory.InvalidData,
             ["StagingFileAppeared"] = ErrorCategory.InvalidData,
             ["StagingFileMissing"] = ErrorCategory.ObjectNotFound,
             ["StagingFolderForeign"] = ErrorCategory.InvalidData,

@@ -26,7 +26,7 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
-        Assert.Equal(TopologyFile.Write(built with { IsTokenGenerated = false }), TopologyFile.Write(found.Topology));
+        Assert.Equal(TopologyFile.Write(built with { IsTokenGenerated = false, ClusterId = "beef" }), TopologyFile.Write(found.Topology));
         Assert.Equal(before, built.Members.Select(m => cluster[m.Name].Snapshot()));
         ImportedStaging.RequireFree(cluster.StagingPath);
         ImportedStaging.Write(found.Topology, cluster.StagingPath, found.Certificates);
@@ -143,7 +143,7 @@ public sealed class ClusterImporterTests
 
         public Task<EtcdEndpointHealth> CheckAsync(
             EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
-            => throw new NotSupportedException();
+            => Task.FromResult(new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = TimeSpan.Zero, ClusterId = "beef" });
 
         public Task MoveLeaderAsync(
             EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
