@@ -5,6 +5,11 @@ namespace EtcdHa.Core.Staging;
 /// <summary>The fields that commands record in the topology file and its staged copy. A topology in a variable may predate them.</summary>
 internal static class RecordedFields
 {
+    // The recorded fields other than the cluster ID and the token. Copy takes the topology and the source of the field.
+    private static readonly (Func<EtcdTopology, bool> IsUnset, Func<EtcdTopology, EtcdTopology, EtcdTopology> Copy)[] Decisions =
+    [
+    ];
+
     /// <summary>Takes the recorded fields from the topology's file as it is now, if that file still describes the cluster.</summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
     {
@@ -14,7 +19,7 @@ internal static class RecordedFields
             return topology;
         }
 
-        topology = Decisions(topology, file, onlyUnset: false);
+        topology = Decisions.Aggregate(topology, (t, d) => d.Copy(t, file));
 
         // If the staged copy confirms the topology's ID, the file is the one that is behind: a command could not write it.
         if (file.ClusterId == topology.ClusterId
@@ -34,16 +39,5 @@ internal static class RecordedFields
 
     /// <summary>For a topology without a file, takes the decisions that it leaves unset from the staged copy.</summary>
     public static EtcdTopology FromStaged(EtcdTopology topology, EtcdTopology staged)
-        => topology.Path is null ? Decisions(topology, staged, onlyUnset: true) : topology;
-
-    // The list of recorded fields other than the cluster ID and the token.
-    private static EtcdTopology Decisions(EtcdTopology topology, EtcdTopology source, bool onlyUnset)
-    {
-        return topology with
-        {
-            Name = Pick(topology.Name, topology.Name),
-        };
-
-        T? Pick<T>(T? own, T? recorded) => onlyUnset ? own ?? recorded : recorded;
-    }
+        => topology.Path is null ? Decisions.Where(d => d.IsUnset(topology)).Aggregate(topology, (t, d) => d.Copy(t, staged)) : topology;
 }
