@@ -80,7 +80,11 @@ internal sealed partial class ClusterImporter(
             ClusterId = await ClusterIdAsync(
                 hosts, seed, first, read.Topology, entries.First(e => e.Name == first.Settings["name"]), cancellationToken),
             Ssh = known.Ssh,
-            Members = [.. read.Topology.Members.Select(m => m with { SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)) })],
+            Members =
+            [
+                .. InConfiguredOrder(read.Topology, first.KubeadmConfig ?? "")
+                    .Select(m => m with { SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)) }),
+            ],
         };
 
         // It is there: with it etcd was asked.
@@ -118,6 +122,14 @@ internal sealed partial class ClusterImporter(
         }
 
         throw new EtcdCertificateException("HostAuthorityKeyMissing", found.AuthorityKeys[0].Path);
+    }
+
+    // After members have changed, kubeadmcfg.yaml has their current order. A manifest keeps the order of its first start.
+    private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
+    {
+        return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
+
+        int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
     }
 
     private static bool TrustsSeveral(IReadOnlyDictionary<string, string> certificates)
