@@ -17,21 +17,19 @@ internal static class StagedTopology
         }
 
         topology = RecordedFields.FromStaged(topology, staged);
+        string refresh = RefreshCommand.For(topology, stagingPath);
         if (IsUndecided(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsUndecided(topology)))
         {
             return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }
                 : (staged.ClusterId ?? topology.ClusterId) == topology.ClusterId ? topology
-                : throw Stale("StagingClusterIdDiffers", staged.ClusterId!, topology.ClusterId);
+                : throw new EtcdStagingException("StagingClusterIdDiffers", stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
         // The cluster ID goes with the token.
         string? clusterId = staged.ClusterId ?? (IsUndecided(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
-            : throw Stale("StagingTokenDiffers", NameOf(staged), NameOf(topology));
-
-        EtcdStagingException Stale(string errorId, string inFolder, string inTopology)
-            => new(errorId, stagingPath, inFolder, inTopology, RefreshCommand.For(topology, stagingPath));
+            : throw new EtcdStagingException("StagingTokenDiffers", stagingPath, NameOf(staged), NameOf(topology), refresh);
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: as with <see cref="Resolve"/>.</exception>
