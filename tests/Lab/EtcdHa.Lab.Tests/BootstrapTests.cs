@@ -108,7 +108,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
         folder.RequireNoDrift();
 
         Parallel.ForEach(Hosts.Skip(1), host => host.Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)"));
-        var restart = folder.Run("T | Restart-EtcdMember -Member infra1, infra2 -HealthTimeoutSec 8");
+        var restart = folder.Run("T | Restart-EtcdMember -Member infra1, infra2 -HealthTimeoutSec 20");
         Assert.Empty(restart.Output);
         Assert.Equal(["EtcdNotBack", "EtcdNotBack"], restart.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]));
     }
