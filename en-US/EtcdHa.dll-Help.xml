@@ -103,85 +103,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -197,17 +118,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -355,78 +265,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -437,18 +275,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -1347,17 +1173,6 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -1383,85 +1198,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -1477,17 +1213,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -1574,17 +1299,6 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -1610,85 +1324,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -1704,17 +1339,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -1803,18 +1427,6 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
@@ -1840,78 +1452,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -1922,18 +1462,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -2662,7 +2190,7 @@
     </command:details>
     <maml:description>
       <maml:para>kubeadmcfg.yaml goes to the SSH user's home, the pki tree to the certificates directory, owned by root: keys 0600, certificates 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before a host is connected to: an etcd that runs would serve them at once.</maml:para>
-      <maml:para>The CA's key goes to the first host of the topology only, as on the page; with -ExcludeCaKey to none. A host that holds another CA is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each other.</maml:para>
+      <maml:para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each other.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2678,17 +2206,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
@@ -2832,18 +2349,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
@@ -3011,7 +2516,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Keep the key of the CA on the workstation ----------</maml:title>
-        <dev:code>$topology | New-EtcdCertificateSet | Copy-EtcdMemberFiles -ExcludeCaKey</dev:code>
+        <dev:code>New-EtcdTopology $members -ExcludeCaKey | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet | Copy-EtcdMemberFiles</dev:code>
         <dev:remarks>
           <maml:para>The CA's key stays on the workstation.</maml:para>
           <maml:para></maml:para>
@@ -3671,17 +3176,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Asks the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaPath</maml:name>
           <maml:description>
             <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
@@ -3764,85 +3258,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -3858,17 +3273,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -4009,17 +3413,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Asks the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaPath</maml:name>
           <maml:description>
             <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
@@ -4102,85 +3495,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -4196,17 +3510,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -4342,18 +3645,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Asks the client ports through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaPath</maml:name>
         <maml:description>
           <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
@@ -4438,78 +3729,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -4520,18 +3739,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -4636,9 +3843,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: A standing cluster of which only the topology file is left ----------</maml:title>
-        <dev:code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key -ThroughSsh</dev:code>
+        <dev:code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key</dev:code>
         <dev:remarks>
-          <maml:para>Asks the endpoints through each host's SSH connection, as a client with this certificate.</maml:para>
+          <maml:para>Queries the endpoints as a client with this certificate.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5855,17 +5062,6 @@
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds a host and its member have to answer, connecting and logging in included.</maml:para>
@@ -5998,17 +5194,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
@@ -6144,18 +5329,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -6330,7 +5503,7 @@
     <maml:description>
       <maml:para>State is the arithmetic of the quorum: of n members that vote, n / 2 + 1 must serve. Ok: every member serves, one more may fail, and nothing else is wrong. Degraded: one more may fail, but something is not as it should be. AtRisk: one more loss stops the cluster, or an alarm has stopped its writes already. NoQuorum: it does not answer. Unknown: that could not be told, or another cluster answered; it is never Ok. Reason says why, in one line.</maml:para>
       <maml:para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows clients, or, where the port between members can be reached from here too (2380), one that it shows other members. With -ThroughSsh the backups count that hosts take by themselves (Get-EtcdBackupSchedule).</maml:para>
-      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is logged in to unless -ThroughSsh is given. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
+      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is logged in to unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -7238,85 +6411,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -7332,17 +6426,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -7432,78 +6515,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -7514,18 +6525,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -10502,17 +9501,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHostCheck</maml:name>
           <maml:description>
             <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
@@ -10570,85 +9558,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -10664,17 +9573,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -10786,18 +9684,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipHostCheck</maml:name>
         <maml:description>
           <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
@@ -10858,78 +9744,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -10940,18 +9754,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -11115,18 +9917,6 @@
           <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds the pull may take.</maml:para>
@@ -11246,18 +10036,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -11388,10 +10166,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Pull on a host with two container runtimes ----------</maml:title>
-        <dev:code>$topology | Install-EtcdImage -Member infra1 -ContainerRuntimeEndpoint unix:///var/run/crio/crio.sock -TimeoutSec 1200</dev:code>
+        <maml:title>---------- Example 2: Pull over a slow connection ----------</maml:title>
+        <dev:code>$topology | Install-EtcdImage -Member infra1 -TimeoutSec 1200</dev:code>
         <dev:remarks>
-          <maml:para>One host, for its CRI-O, over a slow line.</maml:para>
+          <maml:para>Allows 20 minutes for the pull on one host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -11425,7 +10203,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; -ConfigPath takes the page's own path.</maml:para>
+      <maml:para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; the kubelet field of the topology sets other paths, the cgroup driver, the container runtime and additional settings (see about_EtcdHa_Topology).</maml:para>
       <maml:para>The files are those of the documented page as it was for the kubelet that is found on the host: up to 1.26 a drop-in with flags only, since 1.27 a drop-in and a KubeletConfiguration. Container runtime and cgroup driver are found on the host, too: containerd, CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. A flag the kubelet no longer has, several runtimes, or a cgroup driver that is not the runtime's is an error before anything is touched. A KubeletConfiguration left from another generation stays and has no effect, as no drop-in names it.</maml:para>
       <maml:para>A drop-in or KubeletConfiguration with settings of somebody's own is replaced, too: a warning names what the kubelet will no longer be given, and the file stays beside the new one, its name followed by the first digits of its hash, which systemd does not read.</maml:para>
       <maml:para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. It is up when it listens on its healthz port and its journal tells that its start is through, or else when it has run for three quarters of a second. When it does not get so far, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a time, the next one when the cluster is healthy.</maml:para>
@@ -11479,85 +10257,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation: Flags113, Flags115 and Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's, or the page's where that cannot be told.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found, or the page's where there is none.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
@@ -11705,78 +10404,6 @@
         <dev:defaultValue>16</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation: Flags113, Flags115 and Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's, or the page's where that cannot be told.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found, or the page's where there is none.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the kubelet has to come up.</maml:para>
@@ -11905,26 +10532,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Configure one host that runs two container runtimes ----------</maml:title>
-        <dev:code>$topology | Install-EtcdKubeletService -Member infra1 -CgroupDriver cgroupfs -ContainerRuntimeEndpoint unix:///var/run/crio/crio.sock</dev:code>
+        <maml:title>---------- Example 2: Allow cgroup v1 ----------</maml:title>
+        <dev:code>New-EtcdTopology $members -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</dev:code>
         <dev:remarks>
-          <maml:para>One host, whose kubelet is to use CRI-O, which must have the cgroupfs driver.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 3: Write the flags of an older page ----------</maml:title>
-        <dev:code>$topology | Install-EtcdKubeletService -Generation Flags115</dev:code>
-        <dev:remarks>
-          <maml:para>A drop-in with flags, no KubeletConfiguration, also where the kubelet is newer.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 4: Have the kubelet put up with cgroup v1 ----------</maml:title>
-        <dev:code>$topology | Install-EtcdKubeletService -KubeletSetting @{ failCgroupV1 = $false }</dev:code>
-        <dev:remarks>
-          <maml:para>Kubelets from 1.35 on do not start on such hosts otherwise.</maml:para>
+          <maml:para>Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -12435,17 +11046,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports, where health is asked for, through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
             <maml:para>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</maml:para>
@@ -12575,17 +11175,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports, where health is asked for, through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -12718,18 +11307,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the client ports, where health is asked for, through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -13554,85 +12131,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -13648,17 +12146,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -13806,78 +12293,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -13888,18 +12303,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -16325,7 +14728,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster; the first is the page's HOST0, which gets the CA's key.</maml:para>
+            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -16498,6 +14901,119 @@
           <dev:defaultValue>87600h</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyHost</maml:name>
+          <maml:description>
+            <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the first member</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ExcludeCaKey</maml:name>
+          <maml:description>
+            <maml:para>Keeps the CA's private key off every host. The same as -CaKeyHost none.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThroughSsh</maml:name>
+          <maml:description>
+            <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DropInPath</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfigPath</maml:name>
+          <maml:description>
+            <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Generation</maml:name>
+          <maml:description>
+            <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdKubeletGeneration</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Auto</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CgroupDriver</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ContainerRuntimeEndpoint</maml:name>
+          <maml:description>
+            <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubeletSetting</maml:name>
+          <maml:description>
+            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
+          <dev:type>
+            <maml:name>IDictionary</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthCheckTimeout</maml:name>
           <maml:description>
             <maml:para>Time etcd may take to become healthy after its start before the kubelet starts it anew: a TimeSpan or a duration such as 4m (the default). kubeadm's timeouts.controlPlaneComponentHealthCheck, before v1beta4 apiServer.timeoutForControlPlane.</maml:para>
@@ -16664,7 +15180,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster; the first is the page's HOST0, which gets the CA's key.</maml:para>
+            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -16848,6 +15364,119 @@
           <dev:defaultValue>87600h</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyHost</maml:name>
+          <maml:description>
+            <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the first member</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ExcludeCaKey</maml:name>
+          <maml:description>
+            <maml:para>Keeps the CA's private key off every host. The same as -CaKeyHost none.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThroughSsh</maml:name>
+          <maml:description>
+            <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DropInPath</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfigPath</maml:name>
+          <maml:description>
+            <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Generation</maml:name>
+          <maml:description>
+            <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdKubeletGeneration</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Auto</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CgroupDriver</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ContainerRuntimeEndpoint</maml:name>
+          <maml:description>
+            <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubeletSetting</maml:name>
+          <maml:description>
+            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
+          <dev:type>
+            <maml:name>IDictionary</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthCheckTimeout</maml:name>
           <maml:description>
             <maml:para>Time etcd may take to become healthy after its start before the kubelet starts it anew: a TimeSpan or a duration such as 4m (the default). kubeadm's timeouts.controlPlaneComponentHealthCheck, before v1beta4 apiServer.timeoutForControlPlane.</maml:para>
@@ -17002,7 +15631,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster; the first is the page's HOST0, which gets the CA's key.</maml:para>
+          <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
         <dev:type>
@@ -17178,6 +15807,114 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>87600h</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CaKeyHost</maml:name>
+        <maml:description>
+          <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>the first member</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ExcludeCaKey</maml:name>
+        <maml:description>
+          <maml:para>Keeps the CA's private key off every host. The same as -CaKeyHost none.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThroughSsh</maml:name>
+        <maml:description>
+          <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>DropInPath</maml:name>
+        <maml:description>
+          <maml:para>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ConfigPath</maml:name>
+        <maml:description>
+          <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Generation</maml:name>
+        <maml:description>
+          <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdKubeletGeneration</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Auto</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CgroupDriver</maml:name>
+        <maml:description>
+          <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>found on the host</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ContainerRuntimeEndpoint</maml:name>
+        <maml:description>
+          <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>found on the host</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KubeletSetting</maml:name>
+        <maml:description>
+          <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
+        <dev:type>
+          <maml:name>IDictionary</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthCheckTimeout</maml:name>
@@ -18443,6 +17180,7 @@
     </command:details>
     <maml:description>
       <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
+      <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
       <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
       <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
       <maml:para>The result carries the new topology; the staging folder has it, too, and so has its file, unless that was written by hand. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
@@ -18511,85 +17249,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -18605,17 +17264,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MemberId</maml:name>
@@ -18751,78 +17399,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -18833,18 +17409,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MemberId</maml:name>
@@ -19600,85 +18164,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -19694,17 +18179,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -19851,78 +18325,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -19933,18 +18335,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -20149,85 +18539,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -20243,17 +18554,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -20424,78 +18724,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -20506,18 +18734,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
@@ -21117,85 +19333,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -21211,17 +19348,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
@@ -21403,85 +19529,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -21497,17 +19544,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
@@ -21690,78 +19726,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -21772,18 +19736,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>LostMember</maml:name>
@@ -23017,7 +20969,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Reaches the client port through each host's SSH connection.</maml:para>
+            <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23213,7 +21165,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Reaches the client port through each host's SSH connection.</maml:para>
+            <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23411,7 +21363,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Reaches the client port through each host's SSH connection.</maml:para>
+          <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24110,42 +22062,6 @@
           <dev:defaultValue>Native</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn off the kubelet starts also with cgroup v1 or swap.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What will be done about data that an earlier member left where none is installed: what is to be moved aside or adopted is no error.</maml:para>
@@ -24288,42 +22204,6 @@
           <dev:defaultValue>Native</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn off the kubelet starts also with cgroup v1 or swap.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What will be done about data that an earlier member left where none is installed: what is to be moved aside or adopted is no error.</maml:para>
@@ -24461,42 +22341,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Native</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn off the kubelet starts also with cgroup v1 or swap.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
@@ -24710,17 +22554,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>The first host must not have the CA's key either.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdMemberFiles</maml:name>
@@ -24818,17 +22651,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>The first host must not have the CA's key either.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
     </command:syntax>
@@ -24928,18 +22750,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>The first host must not have the CA's key either.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -26401,85 +24211,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -26495,17 +24226,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -26652,78 +24372,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -26734,18 +24382,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -26995,30 +24631,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
@@ -27149,30 +24761,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -27384,30 +24972,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
@@ -27538,30 +25102,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -28596,17 +26136,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds that members have to serve again after each renewal.</maml:para>
@@ -28786,18 +26315,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
@@ -29638,85 +27155,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -29732,17 +27170,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -29923,85 +27350,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -30017,17 +27365,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -30232,78 +27569,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -30314,18 +27579,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>

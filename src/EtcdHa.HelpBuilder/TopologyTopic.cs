@@ -43,6 +43,7 @@ internal static class TopologyTopic
         var topic = new StringBuilder(Head.ReplaceLineEndings("\n"));
         Fields("THE CLUSTER", schema.RootElement);
         Fields("A MEMBER", types.GetProperty("member"));
+        Fields("KUBELET, OF THE CLUSTER OR OF A MEMBER", types.GetProperty("kubelet"));
         Fields("SSH, OF THE CLUSTER OR OF A MEMBER", types.GetProperty("ssh"));
         Fields("SSH, OF A MEMBER ONLY", types.GetProperty("sshTarget"));
         return topic.ToString();

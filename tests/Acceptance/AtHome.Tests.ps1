@@ -93,7 +93,7 @@ Describe 'Completion' {
     It 'offers <Wanted> for <Line>' -ForEach @(
         @{ Line = 'New-EtcdTopology -ExtraArg quota'; Wanted = 'quota-backend-bytes=' }
         @{ Line = 'New-EtcdTopology -KubernetesVersion v1.33.1 -ImageTag '; Wanted = '3.5.21-0' }
-        @{ Line = 'Install-EtcdImage -ContainerRuntimeEndpoint '; Wanted = 'unix:///run/containerd/containerd.sock' }
+        @{ Line = 'New-EtcdTopology -ContainerRuntimeEndpoint '; Wanted = 'unix:///run/containerd/containerd.sock' }
         @{ Line = 'Test-EtcdClusterHealth ./etcd.yaml -From '; Wanted = '10.0.0.7' }
         @{ Line = 'Get-EtcdSshHostKey -SshTarget 10.'; Wanted = '10.0.0.8' }
         @{ Line = 'New-EtcdTopology -KeyAlgorithm '; Wanted = 'EcdsaP256' }

@@ -3,9 +3,9 @@
 
 # What Pester calls: what is tested, and -Not; the other parameters are Should's own and Compare-EtcdCluster's.
 function Assert-EtcdConformance {
-    param($ActualValue, [switch] $Negate, [string] $StagingPath, [switch] $SkipMembership, [switch] $ThroughSsh, [string] $Because, $CallerSessionState)
+    param($ActualValue, [switch] $Negate, [string] $StagingPath, [switch] $SkipMembership, [string] $Because, $CallerSessionState)
     $compare = @{}
-    'StagingPath', 'SkipMembership', 'ThroughSsh' | ForEach-Object { if ($PSBoundParameters.ContainsKey($_)) { $compare[$_] = $PSBoundParameters[$_] } }
+    'StagingPath', 'SkipMembership' | ForEach-Object { if ($PSBoundParameters.ContainsKey($_)) { $compare[$_] = $PSBoundParameters[$_] } }
     $failed = $null
     $found = @($ActualValue | Compare-EtcdCluster @compare -ErrorVariable failed -ErrorAction SilentlyContinue | ForEach-Object { "$_" }) + @($failed | ForEach-Object { "$_" })
     $why = if ($Because) { " because $Because" } else { '' }

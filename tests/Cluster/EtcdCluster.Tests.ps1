@@ -9,16 +9,12 @@ The topology's file, or the topology.
 .PARAMETER StagingPath
 The staging folder the cluster was built with. Default: etcd-staging beside the topology's file.
 
-.PARAMETER ThroughSsh
-Reaches the client ports through each host's SSH connection.
-
 .PARAMETER DaysLeft
 How long every certificate has to be valid at least.
 #>
 param(
     [Parameter(Mandatory)] $Topology,
     [string] $StagingPath,
-    [switch] $ThroughSsh,
     [int] $DaysLeft = 30
 )
 
@@ -31,9 +27,8 @@ BeforeAll {
     Import-Module EtcdHa
     . $PSScriptRoot/BeEtcdConformant.ps1
     $staging = if ($StagingPath) { @{ StagingPath = $StagingPath } } else { @{} }
-    $way = @{ ThroughSsh = $ThroughSsh }
     $quorum = Get-EtcdQuorum $Topology @staging
-    $health = Test-EtcdClusterHealth $Topology @staging @way -WarningAction SilentlyContinue
+    $health = Test-EtcdClusterHealth $Topology @staging -WarningAction SilentlyContinue
     $files = Test-EtcdMemberFiles $Topology @staging
 }
 
@@ -51,7 +46,7 @@ Describe 'The cluster' -Tag ReadOnly {
     It 'is what its topology wants' {
         # A text is the topology's path.
         if ($Topology -is [string]) { $Topology = Import-EtcdTopology $Topology }
-        $Topology | Should -BeEtcdConformant @staging @way
+        $Topology | Should -BeEtcdConformant @staging
     }
 }
 
@@ -69,11 +64,11 @@ Describe 'Member <_>' -Tag ReadOnly -ForEach $members {
 
 Describe 'A change' -Tag Changing {
     It 'is not needed: a second run has nothing to do' {
-        (Install-EtcdCluster $Topology @staging @way -Confirm:$false).Outcome | Should -Be 'Unchanged'
+        (Install-EtcdCluster $Topology @staging -Confirm:$false).Outcome | Should -Be 'Unchanged'
     }
 
     It 'restarts one member after the other, and the cluster serves on' {
         (Restart-EtcdMember $Topology @staging -Confirm:$false).Status | Sort-Object -Unique | Should -Be 'Restarted'
-        Test-EtcdClusterHealth $Topology @staging @way -Quiet | Should -BeTrue
+        Test-EtcdClusterHealth $Topology @staging -Quiet | Should -BeTrue
     }
 }

@@ -62,6 +62,7 @@ internal static class TopologyStore
         return old with
         {
             ClusterId = wanted.ClusterId,
+            CaKeyHost = wanted.CaKeyHost ?? old.CaKeyHost,
             InitialClusterToken = old is { InitialClusterToken: null, IsTokenGenerated: true } ? null : wanted.InitialClusterToken,
             Members = !wanted.Members.Any(m => m.Name == changed.Name) ? [.. old.Members.Where(m => m.Name != changed.Name)]
                 : same is null ? [.. old.Members, changed]

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using EtcdHa.Core.Hosts.Certificates;
+using EtcdHa.Core.Kubelet;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.StaticPods;
@@ -40,6 +41,9 @@ internal sealed record FoundHost(
 
         """;
 
+    /// <summary>The additional settings in its KubeletConfiguration at the default path, as JSON; null: none.</summary>
+    public string? KubeletSetting { get; init; }
+
     /// <summary>The member's certificates and keys, where its etcd was told they are.</summary>
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
@@ -63,7 +67,7 @@ internal sealed record FoundHost(
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(Unknown);
         HostQuery<IReadOnlyDictionary<string, string>> texts =
-            MemberLook.TextsOf([MemberSteps.ManifestPath, MemberSteps.KubeadmConfigPath]);
+            MemberLook.TextsOf([MemberSteps.ManifestPath, MemberSteps.KubeadmConfigPath, KubeletOptions.DefaultConfigPath]);
         HostAnswer answer = await session.AskAsync([processes, texts, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
         IReadOnlyList<EtcdProcess> running = answer.Of(processes);
         if (!answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
@@ -83,7 +87,11 @@ internal sealed record FoundHost(
             ?? (running is [{ } any, ..] ? any : throw Refused("EtcdNotFound", MemberSteps.ManifestPath));
         return new(
             session.HostName, manifest, own.Settings, answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
-            answer.Of(KubeletFacts.Query).Version);
+            answer.Of(KubeletFacts.Query).Version)
+        {
+            KubeletSetting = answer.Of(texts).TryGetValue(KubeletOptions.DefaultConfigPath, out string? kubelet)
+                ? KubeletFields.SettingsIn(kubelet) : null,
+        };
 
         string UnitOf(EtcdProcess process)
             => answer.Rows("unit", 2).FirstOrDefault(u => u[0] == $"{process.Id}") is [_, { Length: > 0 } unit] ? unit : "another program";

@@ -56,18 +56,17 @@ internal static class ImagePuller
     /// Pulls the topology's image, and the sandbox image of the host's container runtime, with the program that fits the runtime, unless
     /// they are there.
     /// </summary>
-    /// <param name="endpoint">The container runtime's endpoint, <c>unix://…</c>; null: the one that is found.</param>
     /// <exception cref="EtcdHostException">
     /// <c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and those of <see cref="Choose"/>.
     /// </exception>
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     public static async Task<EtcdHostImage> PullAsync(
-        HostSession session, MemberSite site, string? endpoint, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
+        HostSession session, MemberSite site, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
         string image = EtcdImage.For(site.Topology);
         var warnings = new List<string>();
         KubeletFacts facts = await session.AskAsync(KubeletFacts.Query, cancellationToken);
-        (ImageTool tool, FoundRuntime? runtime) = Choose(site, endpoint, facts, warnings);
+        (ImageTool tool, FoundRuntime? runtime) = Choose(site, facts, warnings);
         warnings.ForEach(w => log.Warning($"{site.HostName}: {w}"));
         (EtcdStepResult step, string? digest) = await PullAsync("ImagePullFailed", image, "");
         List<EtcdStepResult> steps = [step];
@@ -122,9 +121,9 @@ internal static class ImagePuller
             : null);
 
     /// <exception cref="EtcdHostException"><c>ImageToolMissing</c>, and those of <see cref="KubeletChoice.RuntimeFor"/>.</exception>
-    public static (ImageTool Tool, FoundRuntime? Runtime) Choose(
-        MemberSite site, string? endpoint, KubeletFacts facts, List<string> warnings)
+    public static (ImageTool Tool, FoundRuntime? Runtime) Choose(MemberSite site, KubeletFacts facts, List<string> warnings)
     {
+        string? endpoint = site.Kubelet.ContainerRuntimeEndpoint;
         KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(site.Topology.KubernetesVersion);
         FoundRuntime? runtime = KubeletChoice.RuntimeFor(site.HostName, endpoint, release, facts.Runtimes, warnings);
         ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)

@@ -58,7 +58,7 @@ internal static class KubeletLeftovers
             if (lost.Length > 0)
             {
                 warnings.Add($"{path} sets {lost}, which the kubelet will no longer be given; {where}. "
-                    + "-KubeletSetting takes fields of the KubeletConfiguration.");
+                    + "To keep a KubeletConfiguration field, add it to kubelet.settings in the topology.");
             }
 
             return lost.Length > 0;

@@ -31,9 +31,12 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
 
     private IEnumerable<CheckedFile> Check(HostState state, MemberFilesInspection inspected) =>
     [
-        .. Steps().Select(step => OfStep(step, state, inspected)),
+        .. Steps().Where(step => !IsOmitted(step, state)).Select(step => OfStep(step, state, inspected)),
         .. inspected.Found.Except(_names.Select(n => UnixPath.Join(_root, n))).Order(StringComparer.Ordinal).Select(Unexpected),
     ];
+
+    private bool IsOmitted(HostStep step, HostState state) => expected.IsCaKeyOptional
+        && step.Target == UnixPath.Join(_root, KubeadmCertificates.AuthorityKeyFile) && state.Paths[step.Target].Kind == PathKind.Absent;
 
     private CheckedFile OfStep(HostStep step, HostState state, MemberFilesInspection inspected)
     {

@@ -10,13 +10,5 @@ internal record MemberSite(EtcdTopology Topology, EtcdMember Member, string Host
     /// <summary>What was asked for beside the topology.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
-    public KubeletOptions Kubelet => new()
-    {
-        ConfigPath = Settings.ConfigPath,
-        DropInPath = Settings.DropInPath,
-        Generation = Settings.Generation,
-        CgroupDriver = Settings.CgroupDriver,
-        ContainerRuntimeEndpoint = Settings.ContainerRuntimeEndpoint,
-        Setting = Settings.KubeletSetting,
-    };
+    public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);
 }

@@ -40,7 +40,7 @@ internal static class KubeletChoice
         if (options.CgroupDriver is null && runtime is { CgroupDriver: null })
         {
             warnings.Add($"the cgroup driver of {runtime} could not be told; see {runtime.DriverSetting}, "
-                + $"and give -CgroupDriver if it is not {pageDriver}.");
+                + $"and set kubelet.cgroupDriver in the topology if it is not {pageDriver}.");
         }
 
         return new KubeletSettings(generation, release, driver, EndpointOf(options, generation, runtime))

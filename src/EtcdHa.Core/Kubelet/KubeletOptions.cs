@@ -26,4 +26,19 @@ internal sealed record KubeletOptions(
 
     /// <summary>The drop-in's path on the documented page.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";
+
+    /// <summary>The options of a member's host: the member's own, then the topology's, then the defaults.</summary>
+    public static KubeletOptions Of(EtcdTopology topology, EtcdMember member)
+    {
+        (EtcdKubeletOptions own, EtcdKubeletOptions shared) = (member.Kubelet, topology.Kubelet);
+        return new()
+        {
+            ConfigPath = own.ConfigPath ?? shared.ConfigPath ?? DefaultConfigPath,
+            DropInPath = own.DropInPath ?? shared.DropInPath ?? DefaultDropInPath,
+            Generation = own.Generation ?? shared.Generation ?? EtcdKubeletGeneration.Auto,
+            CgroupDriver = own.CgroupDriver ?? shared.CgroupDriver,
+            ContainerRuntimeEndpoint = own.ContainerRuntimeEndpoint ?? shared.ContainerRuntimeEndpoint,
+            Setting = own.Settings ?? shared.Settings,
+        };
+    }
 }

@@ -59,10 +59,10 @@ internal static class PlanText
         }
 
         // By name, so that a setting that is added is shown.
-        var defaults = new EtcdPlanSettings();
-        IEnumerable<string> settings = typeof(EtcdPlanSettings).GetProperties()
-            .Select(p => (p.Name, Value: p.GetValue(plan.Settings), Default: p.GetValue(defaults)))
-            .Where(s => !Equals(s.Value, s.Default)).Select(s => $"{s.Name}: {s.Value}");
+        static IEnumerable<string> Changed<T>(string prefix, T settings)
+            where T : new() => typeof(T).GetProperties()
+            .Select(p => (p.Name, Value: p.GetValue(settings), Default: p.GetValue(new T())))
+            .Where(s => !Equals(s.Value, s.Default)).Select(s => $"{prefix}{s.Name}: {s.Value}");
         string[] lines =
         [
             $"image: {EtcdImage.For(plan.Topology)}",
@@ -70,7 +70,10 @@ internal static class PlanText
             $"made in: {plan.StagingPath}",
             .. plan.Topology.ExtraArgs.Select(a => $"argument: {a}"),
             .. plan.Topology.Members.SelectMany(m => m.ExtraArgs.Select(a => $"argument of {m}: {a}")),
-            .. settings,
+            .. plan.Topology.CaKeyHost is { } caKeyHost ? [$"CA key host: {caKeyHost}"] : Array.Empty<string>(),
+            .. Changed("kubelet ", plan.Topology.Kubelet),
+            .. plan.Topology.Members.SelectMany(m => Changed($"kubelet of {m}, ", m.Kubelet)),
+            .. Changed("", plan.Settings),
         ];
         string heading = $"cluster {plan.Topology.Name}".TrimEnd();
         text.Append(heading).Append('\n').AppendJoin("", lines.Select(line => $"  {line}\n")).Append('\n');

@@ -41,7 +41,7 @@ internal sealed class FilesPhase : HostPhase
     // elsewhere.
     private static void RequireKeptKeys(MemberLook look, StagedMemberPlan staged)
     {
-        IReadOnlyList<string> names = KubeadmCertificates.FilesOf(look.Site.IncludesCaKey());
+        IReadOnlyList<string> names = KubeadmCertificates.FilesOf(look.Site.Expected().IncludesCaKey);
         string[] kept =
         [
             .. names.Where(name => StagedFile.IsKeyPath(name) && name != KubeadmCertificates.AuthorityKeyFile)

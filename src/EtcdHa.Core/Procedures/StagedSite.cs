@@ -7,9 +7,8 @@ namespace EtcdHa.Core.Procedures;
 /// <summary>What the staging folder holds for a member's host.</summary>
 internal static class StagedSite
 {
-    /// <summary>True for the host that gets the CA's key: the first, unless the key is to stay, or was never here.</summary>
-    public static bool IncludesCaKey(this MemberSite site)
-        => StagedPlan.IncludesCaKey(site.Topology, site.Member, site.StagingPath, site.Settings.ExcludeCaKey);
+    /// <summary>True for the host that gets the CA key.</summary>
+    public static bool IncludesCaKey(this MemberSite site) => StagedMember.GetsCaKey(site.StagingPath, site.Topology, site.Member);
 
-    public static ExpectedFiles Expected(this MemberSite site) => StagedMember.Expect(site.StagingPath, site.Member, site.IncludesCaKey());
+    public static ExpectedFiles Expected(this MemberSite site) => StagedMember.Expect(site.StagingPath, site.Topology, site.Member);
 }

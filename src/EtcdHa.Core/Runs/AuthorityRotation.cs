@@ -192,7 +192,7 @@ internal sealed class AuthorityRotation(
     private async Task ReplaceAsync(CancellationToken cancellationToken)
     {
         _rotation.Enter(EtcdAuthorityPass.Drop, topology);
-        await ForEachAsync((_, session, token) => _files.PlaceAsync(session, token), cancellationToken);
+        await ForEachAsync(_files.PlaceAsync, cancellationToken);
         IReadOnlyList<MemberRenewal> found = _failures.Count == 0 ? await LookAsync(cancellationToken) : [];
         if (_failures.Count == 0)
         {
@@ -252,7 +252,7 @@ internal sealed class AuthorityRotation(
         await ForEachAsync(
             async (member, session, token) =>
             {
-                (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(session, token);
+                (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
                 (IReadOnlyList<EtcdAuthorityProbe> seen, string? wrong) = await proof.TryAsync(member, token);
                 bool hasRead = proof.SeesBoth
                     || !await session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.OfMember), token);
@@ -278,7 +278,7 @@ internal sealed class AuthorityRotation(
             {
                 events.Progress(member, "Placing the CA and restarting etcd");
                 HostSession session = await hosts.OpenAsync(member, token);
-                EtcdStepResult[] placed = await _files.PlaceAsync(session, token);
+                EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
                 EtcdMemberRestart restart = await MemberRestart.RunAsync(governor, session, topology, member, token);
                 IReadOnlyList<EtcdAuthorityProbe> seen = await proof.RequireAsync(member, settings.ProofTime, token);
                 updated(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
@@ -376,7 +376,7 @@ internal sealed class AuthorityRotation(
     {
         _rotation.Enter(EtcdAuthorityPass.Leaves, topology);
         health.Forget();
-        await ForEachAsync((_, session, token) => _files.PlaceAsync(session, token), cancellationToken);
+        await ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
     private async Task RenewAsync(CancellationToken cancellationToken)

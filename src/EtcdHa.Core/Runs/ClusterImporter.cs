@@ -72,6 +72,12 @@ internal sealed partial class ClusterImporter(
             Members = [.. read.Topology.Members.Select(m => m with { SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)) })],
         };
 
+        topology = WithKubelet(topology, name => found[name].Host.KubeletSetting) with
+        {
+            ThroughSsh = known.ThroughSsh,
+            CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
+        };
+
         // It is there: with it etcd was asked.
         string authority = certificates[KubeadmCertificates.AuthorityName];
         return new(
@@ -108,6 +114,35 @@ internal sealed partial class ClusterImporter(
 
         throw new EtcdCertificateException("HostAuthorityKeyMissing", found.AuthorityKeys[0].Path);
     }
+
+    // Of several hosts with the key, the one that the known topology names is recorded. The other copies show as differences.
+    private async Task<string> FindCaKeyHostAsync(
+        ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
+    {
+        foreach ((EtcdMember host, string path) in places.OrderByDescending(p => known.HoldsCaKey(p.Host)))
+        {
+            HostSession session = await hosts.OpenAsync(host, cancellationToken);
+            HostState state = await session.ObserveAsync([new PendingFileStep(path, "", 0)], cancellationToken);
+            if (state.Paths[path].Kind == PathKind.File)
+            {
+                return host.Name;
+            }
+        }
+
+        return EtcdTopology.NoCaKeyHost;
+    }
+
+    // Settings that all hosts share replace the known ones. The other kubelet options are not read from the hosts.
+    private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
+    {
+        Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
+            ? known.Kubelet with { Settings = shared }
+            : known.Kubelet,
+        Members =
+        [
+            .. topology.Members.Select(m => m with { Kubelet = known.Members.FirstOrDefault(k => k.Name == m.Name)?.Kubelet ?? new() }),
+        ],
+    };
 
     private static bool TrustsSeveral(IReadOnlyDictionary<string, string> certificates)
         => Pem.Certificates(certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName, "")).Count > 1;

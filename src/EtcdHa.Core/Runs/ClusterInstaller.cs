@@ -163,18 +163,15 @@ internal sealed class ClusterInstaller(
         PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false,
         IReadOnlyList<MemberLook>? known = null)
     {
-        EtcdPlanSettings asked = request.Settings;
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
             m,
-            new MemberSite(request.Topology, m, "", request.StagingPath) { Settings = request.Settings }.Expected(),
+            new MemberSite(request.Topology, m, "", request.StagingPath).Expected(),
             hosts.NameOf,
             member => hosts.OpenAsync(member, cancellationToken))));
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
             request.Topology,
             [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
-            new PreflightOptions(
-                EtcdManifestGenerator.Native, asked.CgroupDriver, asked.ContainerRuntimeEndpoint, asked.StaleData,
-                KubeletSetting: asked.KubeletSetting, IsVerdictEnough: true),
+            new PreflightOptions(StaleData: request.Settings.StaleData, IsVerdictEnough: true),
             clock,
             text => events.Progress(null, text),
             cancellationToken);

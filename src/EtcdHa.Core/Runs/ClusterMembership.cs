@@ -192,7 +192,7 @@ internal sealed class ClusterMembership(
     /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the cluster has a member with that data; <c>EtcdStillRuns</c>.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
-        var options = new KubeletOptions { DropInPath = request.Settings.DropInPath, ConfigPath = request.Settings.ConfigPath };
+        KubeletOptions options = KubeletOptions.Of(Topology, Member);
         await LockAsync(cancellationToken);
         if (hosts.IsForeign(Member))
         {

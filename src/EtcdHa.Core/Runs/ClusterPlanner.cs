@@ -28,6 +28,12 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         DateTimeOffset now = clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
         IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(request, hosts, throttleLimit, events, cancellationToken);
+        if (CaKeyPlacement.MayChoose(request.Topology))
+        {
+            request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, looks) };
+            staged = request.Topology.CaKeyHost is null ? staged : Look(request, now);
+        }
+
         var warnings = new List<string>(staged.Warnings);
         var changes = new Dictionary<MemberLook, MemberChanges>(ReferenceEqualityComparer.Instance);
         foreach (MemberLook look in looks)
@@ -79,7 +85,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         => Plan(request, Look(request, now), [], NoDecisions, now);
 
     private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
-        => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, request.Settings.ExcludeCaKey, now, request.Keys);
+        => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, now, request.Keys);
 
     private static MemberChanges Decide(MemberLook look, StagedMemberPlan staged, List<string> warnings)
     {

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Runs;
 
 /// <summary>Takes members off their hosts, and says before what that means for the cluster.</summary>
 internal sealed class ClusterRemoval(
-    EtcdTopology topology, ClusterHosts hosts, Governor governor, KubeletOptions options, int throttleLimit, RunEvents events)
+    EtcdTopology topology, ClusterHosts hosts, Governor governor, int throttleLimit, RunEvents events)
 {
     private readonly ConcurrentDictionary<string, MemberState> _found = new(StringComparer.Ordinal);
 
@@ -93,7 +93,7 @@ internal sealed class ClusterRemoval(
         {
             events.Progress(member, "Looking");
             HostSession session = await hosts.OpenAsync(member, token);
-            _found[member.Name] = await session.AskAsync(MemberState.Query(topology, member, options), token);
+            _found[member.Name] = await session.AskAsync(MemberState.Query(topology, member, KubeletOptions.Of(topology, member)), token);
         }, cancellationToken);
         return [.. members.Where(m => _found.ContainsKey(m.Name))];
     }

@@ -88,6 +88,7 @@ internal sealed class ClusterRestore(
 
         await RequireLossAsync(cancellationToken);
         return $"Restore the cluster on {string.Join(", ", Members.Select(m => m.Name))} from {source}; what each has now is moved aside"
+            + (Members.Any(_wanted.HoldsCaKey) ? $"; {_wanted.CaKeyHost} gets the CA's private key (caKeyHost)" : "")
             + (missing.Length > 0 ? $"; {string.Join(", ", missing.Select(m => m.Name))} is to be repaired later" : "")
             + (marks.Length > 0 ? $" (goes on with a restore that was interrupted; {Open.Length} hosts are left)" : "");
     }

@@ -105,8 +105,7 @@ internal sealed class ClusterUpdate(ClusterView view, EtcdTopology wanted, strin
     /// <summary>Has every host pull the images of the whole way, those of members that stay old for now, too.</summary>
     /// <returns>False when a host failed, which was told.</returns>
     /// <exception cref="EtcdHostException"><c>EtcdImageDiffers</c>: a tag means two images.</exception>
-    public async Task<bool> PullAsync(
-        ClusterHosts hosts, string? endpoint, int throttleLimit, RunEvents events, CancellationToken cancellationToken)
+    public async Task<bool> PullAsync(ClusterHosts hosts, int throttleLimit, RunEvents events, CancellationToken cancellationToken)
     {
         var log = new OperationLog(events.Verbose, events.Warning);
         var failures = new HostFailures(events);
@@ -118,7 +117,7 @@ internal sealed class ClusterUpdate(ClusterView view, EtcdTopology wanted, strin
             {
                 events.Progress(member, "Pulling " + EtcdImage.For(link));
                 var site = new MemberSite(link, member, session.HostName, stagingPath);
-                pulled.Add(await ImagePuller.PullAsync(session, site, endpoint, PullTime, log, token));
+                pulled.Add(await ImagePuller.PullAsync(session, site, PullTime, log, token));
             }
         }, cancellationToken);
 

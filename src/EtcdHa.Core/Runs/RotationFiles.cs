@@ -42,10 +42,10 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return own.IsSupersetOf(Ids(await ReadAsync(session, path, cancellationToken)));
     }
 
-    /// <summary>Compares a member's host with the staging folder. The CA's key is where the operator wants it: it comes to no host that
-    /// has none.</summary>
+    /// <summary>Compares a member's host with the staging folder. The CA key goes to the member that the topology names. If the
+    /// topology does not say, the key is replaced only on hosts that have one.</summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
-        HostSession session, CancellationToken cancellationToken)
+        EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
         string[] names = [KubeadmCertificates.AuthorityCertificateFile, KubeadmCertificates.AuthorityKeyFile];
         StagedFile[] files =
@@ -55,14 +55,15 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         ];
         FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDirectory, files)];
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        IEnumerable<FileStep> wanted = steps.Where(s => !StagedFile.IsKeyPath(s.Path) || state.Paths[s.Path].Kind == PathKind.File);
+        IEnumerable<FileStep> wanted = steps.Where(s => !StagedFile.IsKeyPath(s.Path)
+            || (topology.CaKeyHost is null ? state.Paths[s.Path].Kind == PathKind.File : topology.HoldsCaKey(member)));
         return (state, StepComparer.Compare([.. wanted], state));
     }
 
     /// <summary>Places what differs. An etcd that runs reads it when it starts.</summary>
-    public async Task<EtcdStepResult[]> PlaceAsync(HostSession session, CancellationToken cancellationToken)
+    public async Task<EtcdStepResult[]> PlaceAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
-        (HostState state, IReadOnlyList<StepChange> changes) = await CompareAsync(session, cancellationToken);
+        (HostState state, IReadOnlyList<StepChange> changes) = await CompareAsync(member, session, cancellationToken);
         return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
     }
 

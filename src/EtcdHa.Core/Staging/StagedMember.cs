@@ -81,6 +81,15 @@ internal static class StagedMember
         })];
     }
 
+    /// <summary>True for the member whose host gets the CA key: the one that the topology names, unless the CA is external.</summary>
+    public static bool GetsCaKey(string stagingPath, EtcdTopology topology, EtcdMember member)
+        => topology.HoldsCaKey(member) && !new StagingFolder(stagingPath).HasExternalAuthority(member);
+
+    /// <summary>The files that a member's host should have, with the CA key where the topology puts it.</summary>
+    public static ExpectedFiles Expect(string stagingPath, EtcdTopology topology, EtcdMember member) => topology.CaKeyHost is null
+        ? Expect(stagingPath, member, includesCaKey: true) with { IsCaKeyOptional = true }
+        : Expect(stagingPath, member, topology.HoldsCaKey(member));
+
     /// <summary>What the staging folder can say of the files a host should have; what it no longer holds is left out.</summary>
     /// <param name="includesCaKey">True when the host should have <c>ca.key</c>; that of an external CA is nowhere.</param>
     public static ExpectedFiles Expect(string stagingPath, EtcdMember member, bool includesCaKey)

@@ -12,8 +12,7 @@ internal sealed record StagedPlan(
 {
     /// <exception cref="EtcdCertificateException">What is there is wrong or has expired.</exception>
     public static StagedPlan Look(
-        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, bool excludeCaKey, DateTimeOffset now,
-        KeyStock? keys)
+        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyStock? keys)
     {
         var folder = new StagingFolder(stagingPath) { Keys = keys };
         string[] configs = [.. members.Select(m => KubeadmConfigWriter.Write(topology, m))];
@@ -42,7 +41,7 @@ internal sealed record StagedPlan(
         {
             bool IsMissing(string file)
                 => file == KubeadmCertificates.AuthorityKeyFile ? authority is null : missing.Contains(file[..^".crt".Length]);
-            string[] all = [.. StagedMember.PlannedFiles(folder, member, IncludesCaKey(topology, member, stagingPath, excludeCaKey))];
+            string[] all = [.. StagedMember.PlannedFiles(folder, member, StagedMember.GetsCaKey(stagingPath, topology, member))];
             var staged = StagedMember.ReadFiles(folder, member, all.Where(f => !IsMissing(f)))
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (authority is not null && all.Any(f => f == KubeadmCertificates.AuthorityCertificateFile && IsMissing(f)))
@@ -108,10 +107,6 @@ internal sealed record StagedPlan(
                 MakeAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
             };
     }
-
-    /// <summary>True for the member whose host gets the CA's key: the first, unless the key is to stay, or was never here.</summary>
-    public static bool IncludesCaKey(EtcdTopology topology, EtcdMember member, string stagingPath, bool excludeCaKey)
-        => !excludeCaKey && member.Name == topology.Members[0].Name && !new StagingFolder(stagingPath).HasExternalAuthority(member);
 }
 
 /// <summary>Something to be made in the staging folder.</summary>

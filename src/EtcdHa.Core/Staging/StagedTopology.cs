@@ -16,6 +16,8 @@ internal static class StagedTopology
             return topology;
         }
 
+        topology = WithCaKeyHost(topology, staged);
+
         // Whoever makes the topology anew each time does not know that its members changed.
         if (topology.ClusterId is null && staged.ClusterId is { } clusterId)
         {
@@ -26,6 +28,13 @@ internal static class StagedTopology
             : topology.IsTokenGenerated && staged.InitialClusterToken is { } token ? topology with { InitialClusterToken = token }
             : throw new EtcdStagingException("StagingTokenDiffers", stagingPath, NameOf(staged), NameOf(topology));
     }
+
+    /// <summary>The topology with the CA key host that its staged copy records, if it names none itself.</summary>
+    public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
+        => topology.CaKeyHost is null && staged is not null
+            && (staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey))
+                ? topology with { CaKeyHost = staged.CaKeyHost }
+                : topology;
 
     /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: as with <see cref="Resolve"/>.</exception>
     public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);

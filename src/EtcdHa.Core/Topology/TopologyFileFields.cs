@@ -8,13 +8,14 @@ internal static class TopologyFileFields
         "apiVersion", "kind", "name", "kubernetesVersion", "kubeadmApiVersion", "imageRepository", "imageTag", "dataDir", "certificatesDir",
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
         "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "serverCertSANs", "peerCertSANs",
+        "caKeyHost", "kubelet", "throughSsh",
         "extraArgs", "extraEnvs", "ssh", "members",
     ];
 
     public static readonly string[] Member =
     [
         "name", "address", "dnsName", "ssh", "clientPort", "peerPort", "metricsPort", "serverCertSANs", "peerCertSANs", "extraArgs",
-        "extraEnvs",
+        "extraEnvs", "kubelet",
     ];
 
     public static readonly string[] NameValue = ["name", "value"];

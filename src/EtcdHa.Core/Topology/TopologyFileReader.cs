@@ -30,6 +30,9 @@ internal static class TopologyFileReader
             KeyAlgorithm = map.Choice("encryptionAlgorithm", KeyAlgorithmNames.Find, KeyAlgorithmNames.All) ?? defaults.KeyAlgorithm,
             CertificateValidity = map.Duration("certificateValidityPeriod") ?? defaults.CertificateValidity,
             CaCertificateValidity = map.Duration("caCertificateValidityPeriod") ?? defaults.CaCertificateValidity,
+            CaKeyHost = map.Text("caKeyHost"),
+            Kubelet = KubeletFields.Read(map),
+            ThroughSsh = map.Boolean("throughSsh") ?? false,
             HealthCheckTimeout = map.Duration("healthCheckTimeout") ?? defaults.HealthCheckTimeout,
             InitialClusterToken = token == TopologyFile.NoToken ? null : token,
             IsTokenGenerated = token is null || (token != TopologyFile.NoToken && map.Boolean("initialClusterTokenGenerated") == true),
@@ -53,6 +56,7 @@ internal static class TopologyFileReader
         PeerCertSans = map.Texts("peerCertSANs") ?? [],
         ExtraArgs = [.. Arguments(map)],
         ExtraEnvs = [.. Variables(map)],
+        Kubelet = KubeletFields.Read(map),
         SshTarget = SshTarget(map),
     };
 
@@ -118,7 +122,7 @@ internal static class TopologyFileReader
         return SshOptions(target, map);
     }
 
-    private static T? Choice<T>(YamlMapReader map, string field)
+    public static T? Choice<T>(YamlMapReader map, string field)
         where T : struct, Enum => map.Choice(
         field,
         name => Enum.GetValues<T>().Where(p => p.ToString() == name).Select(p => (T?)p).FirstOrDefault(),

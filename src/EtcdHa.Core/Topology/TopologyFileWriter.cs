@@ -40,6 +40,9 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "initialClusterToken", topology.InitialClusterToken ?? (topology.IsTokenGenerated ? null : TopologyFile.NoToken));
         _yaml.Flag(0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, IsTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);
+        _yaml.Text(0, "caKeyHost", topology.CaKeyHost);
+        _yaml.Flag(0, "throughSsh", topology.ThroughSsh ? true : null);
+        KubeletFields.Write(_yaml, 0, topology.Kubelet);
         Sans(0, topology.ServerCertSans, topology.PeerCertSans);
         EnvironmentFields.Write(_yaml, 0, topology.ExtraArgs, topology.ExtraEnvs);
         if (topology.Ssh != new EtcdSshSettings())
@@ -70,6 +73,7 @@ internal sealed class TopologyFileWriter
         _yaml.Number(2, "metricsPort", member.MetricsPort);
         Sans(2, member.ServerCertSans, member.PeerCertSans);
         EnvironmentFields.Write(_yaml, 2, member.ExtraArgs, member.ExtraEnvs);
+        KubeletFields.Write(_yaml, 2, member.Kubelet);
     }
 
     private void Sans(int column, IReadOnlyList<string> server, IReadOnlyList<string> peer)

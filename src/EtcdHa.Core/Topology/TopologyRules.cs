@@ -39,6 +39,8 @@ internal static partial class TopologyRules
         SettingsRules.CheckSettings(canonical, warnings);
         MemberRules.CheckTogether(canonical);
         ArgumentRules.Check(canonical, warnings);
+        CheckCaKeyHost(canonical);
+        KubeletFields.Check(canonical.Kubelet);
         CheckToken(canonical, warnings);
         WarnOfSize(canonical.Members.Count, warnings);
         return new(canonical, warnings);
@@ -46,7 +48,19 @@ internal static partial class TopologyRules
 
     /// <summary>Checks what can be checked of a member alone and brings its addresses into canonical form.</summary>
     /// <exception cref="EtcdTopologyException">A rule is broken; the subject is the member's name.</exception>
-    public static EtcdMember ValidateMember(EtcdMember member) => MemberRules.Canonical(member);
+    public static EtcdMember ValidateMember(EtcdMember member)
+    {
+        KubeletFields.Check(member.Kubelet);
+        return MemberRules.Canonical(member);
+    }
+
+    private static void CheckCaKeyHost(EtcdTopology topology)
+    {
+        if (topology.CaKeyHost is { } host and not EtcdTopology.NoCaKeyHost && !topology.Members.Any(m => m.Name == host))
+        {
+            throw new EtcdTopologyException("CaKeyHostUnknown", host, string.Join(", ", topology.Members)) { Subject = host };
+        }
+    }
 
     private static void CheckToken(EtcdTopology topology, List<string> warnings)
     {

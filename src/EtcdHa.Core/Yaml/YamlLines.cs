@@ -1,5 +1,8 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace EtcdHa.Core.Yaml;
 
@@ -7,6 +10,8 @@ namespace EtcdHa.Core.Yaml;
 /// stands at its key's own column, so that its items' fields are two further in.</summary>
 internal sealed class YamlLines
 {
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     private readonly StringBuilder _text = new();
 
     public void Line(int column, string line) => _text.Append(' ', column).Append(line).Append('\n');
@@ -47,6 +52,28 @@ internal sealed class YamlLines
             foreach (string item in items)
             {
                 Line(column, "- " + item);
+            }
+        }
+    }
+
+    /// <summary>Writes a JSON object as a block mapping. Lists, numbers and Booleans stay JSON, which is valid YAML.</summary>
+    public void Fields(int column, JsonObject fields)
+    {
+        foreach ((string name, JsonNode? value) in fields)
+        {
+            string key = YamlText.Scalar(name);
+            if (value is JsonObject { Count: > 0 } inner)
+            {
+                Line(column, key + ":");
+                Fields(column + 2, inner);
+            }
+            else if (value?.GetValueKind() == JsonValueKind.String)
+            {
+                Text(column, key, value.GetValue<string>());
+            }
+            else
+            {
+                Line(column, $"{key}: {value?.ToJsonString(Readable) ?? "null"}");
             }
         }
     }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace EtcdHa.Core.Yaml;
 
@@ -128,6 +130,16 @@ internal sealed class YamlMapReader
         return map is null ? [] : [.. entries.Select(e => (e.Key.Value, map.Text(e.Key.Value) ?? ""))];
     }
 
+    /// <summary>A mapping with any field names as a JSON object, sorted by name; null when the field is absent.</summary>
+    public JsonObject? Json(string name) => Find(name) is YamlTree node ? Free(_fileName, node, FieldName(name)) : null;
+
+    /// <summary>A mapping with any field names as a JSON object, sorted by name.</summary>
+    public static JsonObject Free(string fileName, YamlTree node, string what = "the file")
+    {
+        var map = new YamlMapReader(fileName, what, node, [.. (node as YamlMap)?.Entries.Select(e => e.Key.Value) ?? []]);
+        return new(map._fields.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => KeyValuePair.Create(f.Key, map.JsonOf(f.Value))));
+    }
+
     /// <summary>A list of mappings; empty when the field is not there.</summary>
     public IEnumerable<YamlMapReader> Maps(string name, string what, IReadOnlyList<string> known) =>
         (Items(name) ?? []).Select(node => Map(node, what, known));
@@ -138,6 +150,24 @@ internal sealed class YamlMapReader
     /// <summary>An error at a node with its cause.</summary>
     public EtcdTopologyException Error(Exception? cause, YamlTree node, string errorId, params object?[] arguments)
         => ErrorAt(_fileName, node.Line, node.Column, cause, errorId, arguments);
+
+    private JsonNode? JsonOf(YamlTree node)
+    {
+        try
+        {
+            return node switch
+            {
+                YamlList list => new JsonArray([.. list.Items.Select(JsonOf)]),
+                YamlScalar scalar when !scalar.IsPlain || IsText(scalar.Value) => JsonValue.Create(scalar.Value),
+                YamlScalar scalar => IsNull(scalar) ? null : JsonNode.Parse(scalar.Value.ToLowerInvariant()),
+                _ => Free(_fileName, node, _what),
+            };
+        }
+        catch (JsonException)
+        {
+            throw WrongType(node, $"a value of {_what}", "a text, a decimal number, true or false");
+        }
+    }
 
     private EtcdTopologyException Invalid(string name, string value, string wanted)
         => Error(Find(name)!, "TopologyFileValueInvalid", FieldName(name), value, wanted);

@@ -57,9 +57,12 @@ public sealed record EtcdMember
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
+    /// <summary>Kubelet options of this member's host. Each option that is set replaces the topology's.</summary>
+    public EtcdKubeletOptions Kubelet { get; init; } = new();
+
     private object?[] Values =>
     [
-        Name, Address, DnsName, SshTarget, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs,
+        Name, Address, DnsName, SshTarget, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs, Kubelet,
     ];
 
     /// <summary>Whether all is the same; where one is a name only, whether the names are.</summary>

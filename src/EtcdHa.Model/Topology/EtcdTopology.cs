@@ -16,6 +16,9 @@ public sealed record EtcdTopology
     /// <summary>kubeadm's default image repository since 1.25.</summary>
     public const string DefaultImageRepository = "registry.k8s.io";
 
+    /// <summary>The value of <see cref="CaKeyHost"/> that keeps the CA key off every host.</summary>
+    public const string NoCaKeyHost = "none";
+
     /// <summary>What people call the cluster; null: its members' names. Nothing on the hosts depends on it.</summary>
     public string? Name { get; init; }
 
@@ -62,6 +65,16 @@ public sealed record EtcdTopology
     /// <summary>Validity of the CA; kubeadm's default is 87600 h.</summary>
     public TimeSpan CaCertificateValidity { get; init; } = TimeSpan.FromHours(87600);
 
+    /// <summary>The member whose host has the CA's private key, or <c>none</c>. Null: not decided. A first build then chooses the first
+    /// member and records it; an existing cluster keeps the key where it is, and no host gets a copy.</summary>
+    public string? CaKeyHost { get; init; }
+
+    /// <summary>How the kubelet of every host is configured.</summary>
+    public EtcdKubeletOptions Kubelet { get; init; } = new();
+
+    /// <summary>True if the workstation reaches etcd's ports only through the SSH connection of each host.</summary>
+    public bool ThroughSsh { get; init; }
+
     /// <summary>How long etcd may take to become healthy after its start before the kubelet starts it anew (the startup probe); kubeadm's
     /// <c>controlPlaneComponentHealthCheck</c>, 4 min by default.</summary>
     public TimeSpan HealthCheckTimeout { get; init; } = TimeSpan.FromMinutes(4);
@@ -95,6 +108,10 @@ public sealed record EtcdTopology
 
     /// <summary>SSH settings of members whose target names none; its host name is not used.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
+
+    /// <summary>True if <see cref="CaKeyHost"/> names the member.</summary>
+    /// <param name="member">A member of this topology.</param>
+    public bool HoldsCaKey(EtcdMember member) => CaKeyHost is not (null or NoCaKeyHost) && CaKeyHost == member?.Name;
 
     /// <summary>Its name, or the members' names, joined by commas.</summary>
     public override string ToString() => Name ?? string.Join(',', Members.Select(m => m.Name));

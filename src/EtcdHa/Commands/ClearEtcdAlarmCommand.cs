@@ -47,7 +47,7 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         IReadOnlyList<EtcdAlarm> raised = await cluster.AlarmsAsync(health, cancellationToken);
         bool makesRoom = Recover && raised.Any(a => a.Alarm == EtcdAlarmKind.NoSpace);
         string effect = (makesRoom ? "Compact, defragment each database, and clear the alarms " : "Clear the alarms ")

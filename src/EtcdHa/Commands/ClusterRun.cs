@@ -9,7 +9,7 @@ namespace EtcdHa.Commands;
 /// <param name="kubeletTimeout">Seconds.</param>
 /// <param name="healthTimeout">Seconds.</param>
 internal sealed class ClusterRun(
-    ClusterWork cluster, RunIdentity identity, int kubeletTimeout, int healthTimeout, bool throughSsh, bool mayLoseQuorum)
+    ClusterWork cluster, RunIdentity identity, int kubeletTimeout, int healthTimeout, bool mayLoseQuorum)
 {
     /// <summary>As <see cref="GovernorSettings.ChecksV2Store"/>.</summary>
     public bool ChecksV2Store { get; init; }
@@ -17,28 +17,41 @@ internal sealed class ClusterRun(
     /// <param name="row">Given every step's result as it ends; null: nobody.</param>
     public async Task<EtcdRun> RunAsync(EtcdPlan plan, Action<EtcdPlanStepResult>? row, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh);
+        await using ClusterHealth health = cluster.Health();
         HostRun hostRun = cluster.RunOf(identity.On(plan.Topology, PlanDocument.Sha256(plan)));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         var runner = new PlanRunner(cluster.Hosts, hostRun, journal, health, Settings, TimeProvider.System);
-        return await runner.RunAsync(plan, cluster.Events with { StepEnded = row ?? (_ => { }) }, cancellationToken);
+        EtcdRun run = await runner.RunAsync(plan, cluster.Events with { StepEnded = row ?? (_ => { }) }, cancellationToken);
+        RecordCaKeyHost(run);
+        return run;
     }
 
     /// <returns>The record; null when nothing was run, which was told.</returns>
     public async Task<EtcdRun?> InstallAsync(
         EtcdPlanSettings settings, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh);
+        await using ClusterHealth health = cluster.Health();
         HostRun hostRun = cluster.RunOf(identity.On(cluster.Topology));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         var installer = new ClusterInstaller(cluster.Hosts, hostRun, journal, health, Settings, TimeProvider.System);
-        return await installer.InstallAsync(
+        EtcdRun? run = await installer.InstallAsync(
             cluster.Request(settings),
             mayRun,
             checkHosts,
             cluster.Events,
             error => cluster.Pipeline.WriteError(ErrorRecords.From(error, cluster.Topology)),
             cancellationToken);
+        RecordCaKeyHost(run);
+        return run;
+    }
+
+    // A run that changed no host writes nothing: it may be one with -WhatIf.
+    private void RecordCaKeyHost(EtcdRun? run)
+    {
+        if (run is { Outcome: EtcdRunOutcome.Completed or EtcdRunOutcome.Partial })
+        {
+            CaKeyPlacement.Record(run.Topology, run.StagingPath, cluster.Pipeline.WriteWarning);
+        }
     }
 
     private RunSettings Settings => new()

@@ -61,12 +61,12 @@ public abstract class ClusterStatusCommand : SshCommand
 
         // Not the pipeline's connections, which stay open until it ends: there may be thousands.
         using var connections = new SshConnectionPool(keepsIdle: false);
-        var reader = new ClusterStatusReader(
-            ThroughSsh ? connections.Through(hops => SshParameters.Connector(pipeline, hops)) : null,
-            Targets, backups, TimeSpan.FromSeconds(TimeoutSec), TimeProvider.System);
+        ISshConnector ssh = connections.Through(hops => SshParameters.Connector(pipeline, hops));
+        ClusterStatusReader ReaderOf(EtcdTopology topology) => new(
+            ThroughSsh || topology.ThroughSsh ? ssh : null, Targets, backups, TimeSpan.FromSeconds(TimeoutSec), TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Asking clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
-            async (cluster, _, token) => tell(await reader.ReadAsync(cluster.Topology, cluster.StagingPath, token)),
+            async (cluster, _, token) => tell(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),
             cancellationToken, unit: "clusters");
     }
 }

@@ -49,7 +49,7 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
-        Guard = new(topology, stagingPath, request, Hosts, () => Health(throughSsh: false), throttleLimit, TimeProvider.System);
+        Guard = new(topology, stagingPath, request, Hosts, Health, throttleLimit, TimeProvider.System);
         await Guard.CheckAsync(cancellationToken);
         if (run is not null)
         {
@@ -143,17 +143,15 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>Asks the members with a certificate of the caller's, directly or through SSH.</summary>
-    public HealthProbe Probe(bool throughSsh) => new(new EtcdHealthClient(), throughSsh ? connector : null, targets);
+    public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
-    /// <summary>Talks to the members: directly, and through SSH where they do not answer so.</summary>
-    public ClusterHealth Health(bool throughSsh)
-        => new(AnyWay(throughSsh), Hosts, stagingPath, AnswerTime);
+    /// <summary>Talks to the members: directly unless the topology sets throughSsh, and through SSH if that fails.</summary>
+    public ClusterHealth Health() => new(AnyWay(), Hosts, stagingPath, AnswerTime);
 
     /// <summary>Renews certificates of the members.</summary>
     /// <param name="wanted">The topology that says what they are to be.</param>
-    /// <param name="throughSsh">True: the members' ports are reached through SSH only.</param>
-    public CertificateRenewal Renewal(EtcdTopology wanted, bool throughSsh, RenewalSettings settings) => new(
-        wanted, stagingPath, Hosts, new ServedCertificates(connector, directFirst: !throughSsh), AnyWay(throughSsh), settings,
+    public CertificateRenewal Renewal(EtcdTopology wanted, RenewalSettings settings) => new(
+        wanted, stagingPath, Hosts, new ServedCertificates(connector, directFirst: !topology.ThroughSsh), AnyWay(), settings,
         new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
 
     /// <summary>The hosts may be changed from now on.</summary>
@@ -236,7 +234,7 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
     public async Task SaveFirstAsync(object subject, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = Health(throughSsh: false);
+        await using ClusterHealth health = Health();
         try
         {
             await SaveAsync(health, without, cancellationToken);
@@ -339,7 +337,7 @@ internal sealed class ClusterWork(
             new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
     }
 
-    private HealthProbe AnyWay(bool throughSsh) => new(new EtcdHealthClient(), connector, targets, directFirst: !throughSsh);
+    private HealthProbe AnyWay() => new(new EtcdHealthClient(), connector, targets, directFirst: !topology.ThroughSsh);
 
     private void Report(EtcdMember? member, string text)
     {

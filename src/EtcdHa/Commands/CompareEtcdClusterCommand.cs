@@ -46,10 +46,6 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
     [Parameter]
     public SwitchParameter SkipMembership { get; set; }
 
-    /// <summary>Reaches the client ports through each host's SSH connection.</summary>
-    [Parameter]
-    public SwitchParameter ThroughSsh { get; set; }
-
     private protected override string Activity => "Comparing";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
@@ -72,7 +68,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
                 + $"{pass} was begun last. Update-EtcdCertificateAuthority goes on with it, with -Undo back to the old one.");
         }
 
-        await using ClusterHealth health = cluster.Health(ThroughSsh);
+        await using ClusterHealth health = cluster.Health();
         var comparer = new ClusterComparer(
             cluster.Hosts, SkipMembership ? null : health, cluster.ThrottleLimit, TimeProvider.System);
         IReadOnlyList<EtcdDifference> differences =

@@ -28,7 +28,7 @@ public sealed class CompareEtcdDataCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         cluster.Pipeline.WriteObjects(await cluster.CompareDataAsync(health, cancellationToken));
     }
 }

@@ -2,6 +2,7 @@ using EtcdHa.Async;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum.Safety;
+using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
@@ -12,7 +13,8 @@ namespace EtcdHa.Commands;
 /// 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that
 /// are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before a host is connected
 /// to: an etcd that runs would serve them at once.</para>
-/// <para>The CA's key goes to the first host of the topology only, as on the page; with -ExcludeCaKey to none. A host that holds another CA
+/// <para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies
+/// the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA
 /// is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each
 /// other.</para>
 /// </remarks>
@@ -23,17 +25,14 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Keep the key of the CA on the workstation</summary>
-/// <code>$topology | New-EtcdCertificateSet | Copy-EtcdMemberFiles -ExcludeCaKey</code>
+/// <code>New-EtcdTopology $members -ExcludeCaKey | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet |
+/// Copy-EtcdMemberFiles</code>
 /// <para>The CA's key stays on the workstation.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdMemberFiles))]
 public sealed class CopyEtcdMemberFilesCommand : GovernedCommand
 {
-    /// <summary>Keeps the CA's key off every host.</summary>
-    [Parameter]
-    public SwitchParameter ExcludeCaKey { get; set; }
-
     /// <summary>Replaces a CA certificate on a host that is another one.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
@@ -48,18 +47,48 @@ public sealed class CopyEtcdMemberFilesCommand : GovernedCommand
     // members off at once. Read again when connected: keys are not kept in memory while other hosts are worked on.
     private protected override void Prepare(MemberWork work)
     {
-        StagedMember.Read(work.StagingPath, work.Member, IncludesCaKey(work));
+        StagedMember.Read(work.StagingPath, work.Member, work.Topology.HoldsCaKey(work.Member));
         new StagingFolder(work.StagingPath).Certificates(work.Topology, work.Member, DateTimeOffset.UtcNow).Find([]);
     }
 
     private protected override async Task RunAsync(
         MemberWork work, HostSession session, HostOutput output, IStepWatch watch, CancellationToken cancellationToken)
     {
-        (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(work.StagingPath, work.Member, IncludesCaKey(work));
+        (IReadOnlyList<StagedFile> pki, string config) =
+            StagedMember.Read(work.StagingPath, work.Member, work.Topology.HoldsCaKey(work.Member));
         output.Write(await MemberFilesCopier.CopyAsync(
             session, work.Site(session), MemberSteps.MemberFiles(work.Topology, pki, config), Force, new StepTools(output.Log, watch),
             cancellationToken));
     }
 
-    private bool IncludesCaKey(MemberWork work) => work.IsFirst && !ExcludeCaKey;
+    private protected override async Task<IReadOnlyList<MemberWork>> CompleteAsync(
+        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
+    {
+        foreach (MemberWork first in members.Where(w => w.Member == w.Topology.Members[0] && CaKeyPlacement.MayChoose(w.Topology)))
+        {
+            if (IsStaged(first))
+            {
+                await using var hosts = new ClusterHosts(Connector(pipeline), member => Targets.Resolve(member, first.Topology));
+                EtcdTopology chosen = await CaKeyPlacement.ChooseAndRecordAsync(
+                    first.Topology, first.StagingPath, hosts, pipeline.WriteWarning, cancellationToken);
+                members = [.. members.Select(w => ReferenceEquals(w.Topology, first.Topology) ? w with { Topology = chosen } : w)];
+            }
+        }
+
+        return members;
+    }
+
+    // If files are missing or invalid, no host is contacted here. The member's own work reports the error.
+    private bool IsStaged(MemberWork work)
+    {
+        try
+        {
+            Prepare(work);
+            return true;
+        }
+        catch (EtcdHaException)
+        {
+            return false;
+        }
+    }
 }

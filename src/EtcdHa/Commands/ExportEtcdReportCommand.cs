@@ -31,8 +31,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>A standing cluster of which only the topology file is left</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath
-/// ./client.key -ThroughSsh</code>
-/// <para>Asks the endpoints through each host's SSH connection, as a client with this certificate.</para>
+/// ./client.key</code>
+/// <para>Queries the endpoints as a client with this certificate.</para>
 /// </example>
 /// <example>
 /// <summary>Which certificates end in the next ninety days</summary>
@@ -71,10 +71,6 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// <summary>Writes no schema beside JSON.</summary>
     [Parameter]
     public SwitchParameter NoSchema { get; set; }
-
-    /// <summary>Asks the client ports through each host's SSH connection.</summary>
-    [Parameter]
-    public SwitchParameter ThroughSsh { get; set; }
 
     /// <summary>The CA certificate, PEM. Default: the staging folder's.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
@@ -140,8 +136,8 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         EtcdRun? run = _runs.FindLast(r => r is not null);
         var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, run?.Plan.Settings ?? Settings);
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
-        HealthProbe probe = cluster.Probe(ThroughSsh);
-        await using ClusterHealth health = cluster.Health(ThroughSsh);
+        HealthProbe probe = cluster.Probe();
+        await using ClusterHealth health = cluster.Health();
         ClusterReport report = await new ClusterReporter(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System).MakeAsync(
             request,
             run,

@@ -63,10 +63,6 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Reaches the members' ports through each host's SSH connection only.</summary>
-    [Parameter]
-    public SwitchParameter ThroughSsh { get; set; }
-
     /// <summary>Seconds a host and its member have to answer, connecting and logging in included.</summary>
     [Parameter, ValidateRange(1, 3600)]
     public int TimeoutSec { get; set; } = 30;
@@ -143,7 +139,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 return Task.CompletedTask;
             }),
             .. members.Select(w => w.Member).Select(member => new Place(member.Name, look => look.AtMemberAsync(
-                row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !ThroughSsh, found))),
+                row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !topology.ThroughSsh, found))),
             .. ControlPlane.Select(target => new Place(target.ToString(), look => look.AtApiServerAsync(
                 row, Targets.Resolve(target, topology), found))),
         ];

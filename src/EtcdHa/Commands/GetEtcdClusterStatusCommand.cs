@@ -13,7 +13,8 @@ namespace EtcdHa.Commands;
 /// clients, or, where the port between members can be reached from here too (2380), one that it shows other members. With -ThroughSsh
 /// the backups count that hosts take by themselves (Get-EtcdBackupSchedule).</para>
 /// <para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is
-/// logged in to unless -ThroughSsh is given. That is also the way to ask a cluster whose client certificate is not here, as after
+/// logged in to unless -ThroughSsh is given or the topology sets throughSsh.
+/// That is also the way to ask a cluster whose client certificate is not here, as after
 /// Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an
 /// error, and no row: -ErrorVariable tells a script.</para>
 /// </remarks>

@@ -29,7 +29,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var watch = new ClusterWatch(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
         ClusterView view = await watch.LookAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)

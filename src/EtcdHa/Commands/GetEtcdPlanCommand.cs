@@ -34,7 +34,7 @@ public sealed class GetEtcdPlanCommand : PlanCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var planner = new ClusterPlanner(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System);
         Planned planned = await planner.PlanAsync(cluster.Request(Settings), cluster.Events, cancellationToken);
         if (planned.Plan is { } plan)

@@ -23,7 +23,7 @@ public sealed class GetEtcdQuorumCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         ClusterView view = await cluster.LookAsync(health, [], cancellationToken);
         cluster.Pipeline.WriteObject(view.Quorum with { StagingPath = cluster.StagingPath });
     }

@@ -72,7 +72,7 @@ public abstract class GovernedCommand : HostCommand
             {
                 await using var cluster = new ClusterWork(
                     group.Key.Topology, members, group.Key.Staging, ThrottleLimit, Activity, pipeline, Connector(pipeline), Targets);
-                await using ClusterHealth health = cluster.Health(throughSsh: false);
+                await using ClusterHealth health = cluster.Health();
                 ClusterView view = await MemberStop.AwaitAsync(
                     cluster.Governor(health, ThisRun, new()), members, TimeSpan.FromSeconds(HealthTimeoutSec), TimeProvider.System,
                     cancellationToken);
@@ -83,7 +83,7 @@ public abstract class GovernedCommand : HostCommand
 
     private async Task RollAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
         Governor governor = cluster.Governor(health, ThisRun, settings);
         await cluster.RollAsync(governor, cluster.Members, async (member, token) =>

@@ -23,6 +23,7 @@ public abstract class HostCommand : SshCommand
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         ISshConnector connector = Connector(pipeline);
+        members = await CompleteAsync(members, pipeline, cancellationToken);
         int succeeded = 0;
         Dictionary<(EtcdTopology, string), Lazy<Task<ClusterWork?>>> guarded = members.GroupBy(w => (w.Topology, w.StagingPath))
             .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => PassGuardAsync([.. group])));
@@ -87,6 +88,11 @@ public abstract class HostCommand : SshCommand
             return hasPassed ? cluster : null;
         }
     }
+
+    /// <summary>Makes the decisions that depend on all hosts, before any host is changed.</summary>
+    /// <returns>The members, with a topology that has these decisions.</returns>
+    private protected virtual Task<IReadOnlyList<MemberWork>> CompleteAsync(
+        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken) => Task.FromResult(members);
 
     /// <summary>Refuses a host's work before it is connected to, off the pipeline thread.</summary>
     private protected virtual void Prepare(MemberWork work)

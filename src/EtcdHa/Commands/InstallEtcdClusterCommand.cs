@@ -40,10 +40,6 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 
-    /// <summary>Reaches the client ports through each host's SSH connection.</summary>
-    [Parameter]
-    public SwitchParameter ThroughSsh { get; set; }
-
     /// <summary>Does not check the hosts as Test-EtcdHost does.</summary>
     [Parameter]
     public SwitchParameter SkipHostCheck { get; set; }
@@ -76,7 +72,7 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         Task<bool> MayRunAsync(EtcdPlan plan) => cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf, _asks);
-        var run = new ClusterRun(cluster, ThisRun, TimeoutSec, HealthTimeoutSec, ThroughSsh, AllowQuorumLoss);
+        var run = new ClusterRun(cluster, ThisRun, TimeoutSec, HealthTimeoutSec, AllowQuorumLoss);
         EtcdPlanSettings settings = Settings with { DisableBootstrap = DisableBootstrap };
         if (await run.InstallAsync(settings, MayRunAsync, !SkipHostCheck, cancellationToken) is { } ended)
         {

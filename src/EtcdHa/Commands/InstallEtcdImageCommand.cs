@@ -1,5 +1,4 @@
 using EtcdHa.Async;
-using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Releases;
@@ -22,19 +21,14 @@ namespace EtcdHa.Commands;
 /// <para>All hosts at once; one row a host.</para>
 /// </example>
 /// <example>
-/// <summary>Pull on a host with two container runtimes</summary>
-/// <code>$topology | Install-EtcdImage -Member infra1 -ContainerRuntimeEndpoint unix:///var/run/crio/crio.sock -TimeoutSec 1200</code>
-/// <para>One host, for its CRI-O, over a slow line.</para>
+/// <summary>Pull over a slow connection</summary>
+/// <code>$topology | Install-EtcdImage -Member infra1 -TimeoutSec 1200</code>
+/// <para>Allows 20 minutes for the pull on one host.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdImage", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdHostImage))]
 public sealed class InstallEtcdImageCommand : HostCommand
 {
-    /// <summary>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "found on the host")]
-    [ArgumentCompleter(typeof(RuntimeEndpointCompleter))]
-    public string? ContainerRuntimeEndpoint { get; set; }
-
     /// <summary>Seconds the pull may take.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int TimeoutSec { get; set; } = 600;
@@ -50,6 +44,6 @@ public sealed class InstallEtcdImageCommand : HostCommand
         MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
     {
         output.Write(await ImagePuller.PullAsync(
-            session, work.Site(session), ContainerRuntimeEndpoint, TimeSpan.FromSeconds(TimeoutSec), output.Log, cancellationToken));
+            session, work.Site(session), TimeSpan.FromSeconds(TimeoutSec), output.Log, cancellationToken));
     }
 }

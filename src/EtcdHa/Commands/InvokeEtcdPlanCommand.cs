@@ -62,10 +62,6 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 
-    /// <summary>Reaches the client ports, where health is asked for, through each host's SSH connection.</summary>
-    [Parameter]
-    public SwitchParameter ThroughSsh { get; set; }
-
     /// <summary>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
@@ -129,7 +125,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         if (await cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf))
         {
-            var run = new ClusterRun(cluster, _run!, TimeoutSec, HealthTimeoutSec, ThroughSsh, AllowQuorumLoss);
+            var run = new ClusterRun(cluster, _run!, TimeoutSec, HealthTimeoutSec, AllowQuorumLoss);
             Action<EtcdPlanStepResult>? row = PassThru ? null : cluster.Pipeline.WriteObject;
             EtcdRun ended = await run.RunAsync(plan, row, cancellationToken);
             cluster.Pipeline.WriteVerbose($"{ended.Outcome}: {ended.Plan.Summary} {ended.Reason}");

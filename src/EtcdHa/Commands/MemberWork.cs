@@ -6,9 +6,6 @@ namespace EtcdHa.Commands;
 /// <param name="Topology">The topology, with the staging folder's token; the same object for all members of one cluster.</param>
 internal sealed record MemberWork(EtcdTopology Topology, EtcdMember Member, string StagingPath)
 {
-    /// <summary>True for the topology's first member, the page's HOST0.</summary>
-    public bool IsFirst => ReferenceEquals(Member, Topology.Members[0]);
-
     /// <summary>The member on its host.</summary>
     public MemberSite Site(HostSession session) => new(Topology, Member, session.HostName, StagingPath);
 }

@@ -58,7 +58,7 @@ public abstract class MembershipCommand : PlanCommand
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
     private protected static async Task<EtcdQuorum> ListAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         EtcdQuorum found = (await cluster.LookAsync(health, [], cancellationToken)).Quorum;
         return found.IsListKnown ? found
             : throw new EtcdClusterException("EtcdMembersUnknown", cluster.Topology, string.Join("; ", found.Problems)) { Subject = found };
@@ -81,8 +81,13 @@ public abstract class MembershipCommand : PlanCommand
         => Validated(cluster, cluster.Topology with
         {
             ClusterId = now.ClusterId,
+            CaKeyHost = cluster.Topology.HoldsCaKey(member) ? changed.Name : cluster.Topology.CaKeyHost,
             Members = [.. cluster.Topology.Members.Select(m => m == member ? changed : m)],
         });
+
+    /// <summary>What -WhatIf and the prompt add for the member whose host gets the CA key.</summary>
+    private protected static string CaKeyEffect(EtcdTopology topology, EtcdMember member)
+        => topology.HoldsCaKey(member) ? "; its host gets the CA's private key (caKeyHost)" : "";
 
     /// <summary>The running cluster's member that is to change and stay itself.</summary>
     /// <param name="changed">The member as an interrupted run may have left it.</param>
@@ -101,7 +106,7 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="work">Gives false when it failed, which was told.</param>
     private protected async Task WorkAsync(ClusterWork cluster, string finishCommand, Func<ClusterMembership, Task<bool>> work)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         HostRun hostRun = cluster.RunOf(ThisRun.On(cluster.Topology));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);

@@ -31,7 +31,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var watch = new ClusterWatch(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
         ClusterView view = await watch.LookAsync([], cancellationToken);
         if (view.Quorum.Leader == To && To is not null)

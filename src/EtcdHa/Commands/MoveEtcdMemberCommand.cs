@@ -48,7 +48,7 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
         (string oldUrl, string newUrl) = (member.ClientUrl(cluster.Topology), moved.ClientUrl(wanted));
         string servers = oldUrl == newUrl ? "" : $"; API servers that name {oldUrl} in --etcd-servers need {newUrl} there";
         await using ClusterWork work = cluster.With(wanted, moved.Name);
-        string effect = $"Move it from {member.Address} to {moved.Address}, with one restart{servers}";
+        string effect = $"Move it from {member.Address} to {moved.Address}, with one restart{servers}{CaKeyEffect(wanted, moved)}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
             string finish = $"Move-EtcdMember -Member {member} -Address {moved.Address}";
@@ -66,7 +66,7 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
             {
                 EtcdTopology before = cluster.Topology.WithSans([member], [moved.Address]) with { ClusterId = now.ClusterId };
                 var settings = new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = TimeSpan.FromSeconds(HealthTimeoutSec) };
-                using CertificateRenewal certificates = work.Renewal(before, throughSsh: false, settings);
+                using CertificateRenewal certificates = work.Renewal(before, settings);
                 view = await membership.MoveAsync(found.Id!, before, certificates, cancellationToken);
             }
 

@@ -1,5 +1,7 @@
+using System.Collections;
 using System.Security.Cryptography;
 using EtcdHa.Completion;
+using EtcdHa.Core.Kubelet;
 using EtcdHa.Core.Releases;
 using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
@@ -38,7 +40,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     private readonly List<EtcdMember> _members = [];
 
     /// <summary>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of
-    /// initial-cluster; the first is the page's HOST0, which gets the CA's key.</summary>
+    /// initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true), ValidateNotNull]
     [MemberRows]
     public EtcdMember[] Member { get; set; } = [];
@@ -103,6 +105,46 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     /// <summary>Validity of the certificate authority: a TimeSpan or a duration such as 87600h (the default).</summary>
     [Parameter, Alias("CaCertificateValidityPeriod"), DurationTransformation]
     public TimeSpan CaCertificateValidity { get; set; } = TimeSpan.FromHours(87600);
+
+    /// <summary>The member whose host gets the CA's private key. Default: a first build chooses the first member.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
+    public string? CaKeyHost { get; set; }
+
+    /// <summary>Keeps the CA's private key off every host. The same as -CaKeyHost none.</summary>
+    [Parameter]
+    public SwitchParameter ExcludeCaKey { get; set; }
+
+    /// <summary>Makes every command reach etcd's ports through the SSH connection of each host.</summary>
+    [Parameter]
+    public SwitchParameter ThroughSsh { get; set; }
+
+    /// <summary>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = KubeletOptions.DefaultDropInPath)]
+    public string? DropInPath { get; set; }
+
+    /// <summary>The KubeletConfiguration file on the hosts. The kubeadm guide uses
+    /// /etc/systemd/system/kubelet.service.d/kubelet.conf.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = KubeletOptions.DefaultConfigPath)]
+    public string? ConfigPath { get; set; }
+
+    /// <summary>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes
+    /// versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</summary>
+    [Parameter]
+    public EtcdKubeletGeneration Generation { get; set; }
+
+    /// <summary>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</summary>
+    [Parameter, ValidateSet("systemd", "cgroupfs"), PSDefaultValue(Help = "found on the host")]
+    public string? CgroupDriver { get; set; }
+
+    /// <summary>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "found on the host")]
+    [ArgumentCompleter(typeof(RuntimeEndpointCompleter))]
+    public string? ContainerRuntimeEndpoint { get; set; }
+
+    /// <summary>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They
+    /// need kubelet 1.27 or later. Fields that running etcd depends on are refused.</summary>
+    [Parameter, ValidateNotNullOrEmpty, KubeletSetting]
+    public IDictionary? KubeletSetting { get; set; }
 
     /// <summary>Time etcd may take to become healthy after its start before the kubelet starts it anew: a TimeSpan or a duration such as 4m
     /// (the default). kubeadm's timeouts.controlPlaneComponentHealthCheck, before v1beta4 apiServer.timeoutForControlPlane.</summary>
@@ -226,6 +268,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
     private EtcdTopology Topology()
     {
+        if (ExcludeCaKey && CaKeyHost is not (null or EtcdTopology.NoCaKeyHost))
+        {
+            throw new EtcdTopologyException("CaKeyHostExcluded", CaKeyHost) { Subject = CaKeyHost };
+        }
+
         bool isGenerated = ParameterSetName == WithToken && InitialClusterToken is null;
         return new EtcdTopology
         {
@@ -243,6 +290,17 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             KeyAlgorithm = KeyAlgorithm,
             CertificateValidity = CertificateValidity,
             CaCertificateValidity = CaCertificateValidity,
+            CaKeyHost = ExcludeCaKey ? EtcdTopology.NoCaKeyHost : CaKeyHost,
+            ThroughSsh = ThroughSsh,
+            Kubelet = new EtcdKubeletOptions
+            {
+                DropInPath = DropInPath,
+                ConfigPath = ConfigPath,
+                Generation = Generation == EtcdKubeletGeneration.Auto ? null : Generation,
+                CgroupDriver = CgroupDriver?.ToLowerInvariant(),
+                ContainerRuntimeEndpoint = ContainerRuntimeEndpoint,
+                Settings = KubeletSettingAttribute.Text(KubeletSetting),
+            },
             HealthCheckTimeout = HealthCheckTimeout,
             ExtraArgs = ExtraArg,
             ExtraEnvs = ExtraEnv,

@@ -69,7 +69,7 @@ public sealed class OptimizeEtcdDatabaseCommand : ClusterCommand
             Pause = TimeSpan.FromSeconds(PauseSec),
             IsOffline = Offline,
         };
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         ClusterView view = await cluster.LookAsync(health, cluster.Members, cancellationToken);
         EtcdDefragmentation[] found = [.. cluster.Members.Select(m => Defragmentation.Of(view, m))];
         cluster.Pipeline.WriteObjects(found.Where(d => !settings.IsWorthIt(d)).Select(Staged));

@@ -3,6 +3,7 @@ using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Commands;
@@ -13,6 +14,8 @@ namespace EtcdHa.Commands;
 /// and under the alarm Corrupt for a member that serves the data which most have.
 /// On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved
 /// aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</para>
+/// <para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the
+/// key.</para>
 /// <para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</para>
 /// <para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not
 /// touched.</para>
@@ -58,8 +61,10 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
 
         EtcdMember member = OneOf(cluster);
         EtcdQuorum now = await LookAsync(cluster, member, cancellationToken);
+        bool hasCaKey = cluster.Topology.HoldsCaKey(member);
         EtcdTopology wanted = cluster.Topology with
         {
+            CaKeyHost = hasCaKey ? EtcdTopology.NoCaKeyHost : cluster.Topology.CaKeyHost,
             ClusterId = now.ClusterId,
             Members = [.. cluster.Topology.Members.Where(m => m.Name != member.Name)],
         };
@@ -68,10 +73,17 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
             throw new EtcdClusterException("EtcdMemberIsLast", member.Name) { Subject = member };
         }
 
+        string stagedKey = new StagingFolder(cluster.StagingPath).AuthorityKeyPath;
+        if (hasCaKey && !File.Exists(stagedKey))
+        {
+            throw new EtcdCertificateException("CaKeyOnlyOnMember", member.Name, stagedKey) { Subject = member };
+        }
+
         string? id = Find(now, member)?.Id;
         string effect =
             $"Remove it from the cluster for good: {wanted.Members.Count} members, quorum {(wanted.Members.Count / 2) + 1}; API "
-            + $"servers must no longer name {member.ClientUrl(cluster.Topology)} in --etcd-servers";
+            + $"servers must no longer name {member.ClientUrl(cluster.Topology)} in --etcd-servers"
+            + (hasCaKey ? "; no member has the CA key afterwards" : "");
         if (!await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
             return;
@@ -85,6 +97,14 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
         {
             ClusterView view = await membership.RemoveAsync(id ?? "", onlyDead: false, cancellationToken);
             await membership.ClearHostAsync(isForGood: true, cancellationToken);
+            if (hasCaKey)
+            {
+                cluster.Pipeline.WriteWarning(
+                    $"{member} had the CA key, so the topology now has caKeyHost: none. The key is in {stagedKey}: keep a backup. "
+                    + $"The removed host still has a copy under {wanted.CertificatesDirectory}*: delete that copy. To put the key on "
+                    + "another member, set caKeyHost and run Install-EtcdCluster.");
+            }
+
             return view;
         }
     }
@@ -110,7 +130,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
             return;
         }
 
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec) };
         Governor governor = cluster.Governor(health, ThisRun, settings);
         await governor.LockAsync([], cancellationToken);

@@ -42,7 +42,7 @@ public sealed class RenameEtcdMemberCommand : MembershipCommand
         EtcdQuorumMember found = Voter(cluster, now, member, renamed);
         EtcdTopology wanted = Validated(cluster, now, member, renamed);
         await using ClusterWork work = cluster.With(wanted, renamed.Name);
-        string effect = $"Call it {renamed} from now on, with new certificates and one restart";
+        string effect = $"Call it {renamed} from now on, with new certificates and one restart{CaKeyEffect(wanted, renamed)}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
             string finish = $"Rename-EtcdMember -Member {member} -NewName {renamed}";

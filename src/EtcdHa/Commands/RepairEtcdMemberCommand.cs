@@ -91,7 +91,8 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         string finish = $"Repair-EtcdMember -Member {member}{(isElsewhere ? $" -Address {repaired.Address}" : "")}";
         string why = found is null ? "is no member of the cluster" : hasOtherData ? "its data is not the others'" : found.Reason;
         string where = isElsewhere ? $" at {repaired.Address} ({work.Hosts.NameOf(repaired)})" : "";
-        string effect = $"Let it leave and join again{where} with the others' data; its own is moved aside ({why})";
+        string effect = $"Let it leave and join again{where} with the others' data; its own is moved aside ({why})"
+            + CaKeyEffect(wanted, repaired);
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
             await ChangeAsync(work, wanted, EtcdMembershipStatus.Replaced, finish, ReplaceAsync, cancellationToken);
@@ -173,7 +174,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
     private static async Task<bool> HasOtherDataAsync(ClusterWork cluster, EtcdMember member, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         return (await cluster.CompareDataAsync(health, cancellationToken))
             .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Differs);
     }

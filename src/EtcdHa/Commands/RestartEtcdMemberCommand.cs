@@ -46,7 +46,7 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
             return;
         }
 
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
         Governor governor = cluster.Governor(health, ThisRun, settings);
         await cluster.RollAsync(governor, chosen, async (member, token) =>

@@ -107,7 +107,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
             StagedTopology.RefuseForeign(topology, cluster.StagingPath);
         }
 
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         HostRun hostRun = cluster.RunOf(ThisRun.On(topology));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
@@ -115,8 +115,12 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         {
             ThrottleLimit = ThrottleLimit, HealthTimeout = time, Governor = new GovernorSettings { Health = time },
         };
+        PlanRequest request = cluster.Request(Settings) with
+        {
+            Topology = StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)),
+        };
         var restore = new ClusterRestore(
-            cluster.Request(Settings), source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
+            request, source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
             TimeProvider.System)
         {
             Staged = wanted => cluster.FollowFile(wanted, wanted.Members[0]),

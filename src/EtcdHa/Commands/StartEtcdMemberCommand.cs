@@ -31,7 +31,7 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         ClusterView before = await cluster.LookAsync(health, cluster.Members, cancellationToken);
         var startable = new List<EtcdMember>();
 

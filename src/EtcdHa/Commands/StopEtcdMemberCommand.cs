@@ -45,7 +45,7 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         ClusterView before = await cluster.LookAsync(health, cluster.Members, cancellationToken);
         string effect = QuorumRule.Decide(new Disturbance(EtcdQuorumStep.Stop, cluster.Members), before, TimeSpan.Zero).Text;
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => $"Stop etcd until Start-EtcdMember ({effect})");

@@ -5,7 +5,6 @@ using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
-using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
@@ -83,7 +82,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     [Parameter, ValidateRange(1, 3600)]
     public int CommandTimeoutSec { get; set; } = 5;
 
-    /// <summary>Reaches the client port through each host's SSH connection.</summary>
+    /// <summary>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
 
@@ -133,8 +132,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         // Results of an earlier step come as they were done; the table is in the topology's order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
-        ISshConnector? connector = ThroughSsh || From is not null ? Connector(pipeline) : null;
-        var probe = new HealthProbe(new EtcdHealthClient(), connector, Targets, FromOf(members[0].Topology));
+        var direct = new HealthProbe(new EtcdHealthClient(), null, Targets);
+        var tunneled = new HealthProbe(new EtcdHealthClient(), Connector(pipeline), Targets, FromOf(members[0].Topology));
         Dictionary<string, EtcdClientCredentials> credentials = [];
         try
         {
@@ -162,7 +161,9 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             }
         }
 
-        async Task<EtcdEndpointHealth> CheckAsync(MemberWork work) => await probe.CheckAsync(
+        HealthProbe ProbeOf(EtcdTopology topology) => ThroughSsh || topology.ThroughSsh || From is not null ? tunneled : direct;
+
+        async Task<EtcdEndpointHealth> CheckAsync(MemberWork work) => await ProbeOf(work.Topology).CheckAsync(
             work.Topology, work.Member, new(credentials[work.StagingPath], TimeSpan.FromSeconds(CommandTimeoutSec)), cancellationToken)
             with
         { StagingPath = work.StagingPath };

@@ -1,6 +1,4 @@
-using System.Collections;
 using EtcdHa.Async;
-using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Hosts.Preflight;
 using EtcdHa.Core.Releases;
@@ -55,21 +53,6 @@ public sealed class TestEtcdHostCommand : SshCommand
     [Parameter]
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
-    /// <summary>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container
-    /// runtime's.</summary>
-    [Parameter, ValidateSet("systemd", "cgroupfs"), PSDefaultValue(Help = "found on the host")]
-    public string? CgroupDriver { get; set; }
-
-    /// <summary>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "found on the host")]
-    [ArgumentCompleter(typeof(RuntimeEndpointCompleter))]
-    public string? ContainerRuntimeEndpoint { get; set; }
-
-    /// <summary>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn
-    /// off the kubelet starts also with cgroup v1 or swap.</summary>
-    [Parameter, ValidateNotNullOrEmpty, KubeletSetting]
-    public IDictionary? KubeletSetting { get; set; }
-
     /// <summary>What will be done about data that an earlier member left where none is installed: what is to be moved aside or adopted is
     /// no error.</summary>
     [Parameter]
@@ -99,9 +82,7 @@ public sealed class TestEtcdHostCommand : SshCommand
             .. members.GroupBy(w => (w.Topology, w.StagingPath))
                 .Select(g => g.OrderBy(w => w.Topology.Members.ToList().IndexOf(w.Member)).ToArray()),
         ];
-        var options = new PreflightOptions(
-            Generator, CgroupDriver, ContainerRuntimeEndpoint, StaleData, SkipDiskLatency,
-            KubeletSettingAttribute.Text(KubeletSetting));
+        var options = new PreflightOptions(Generator, StaleData, SkipDiskLatency);
         ISshConnector connector = Connector(pipeline);
         int fit = 0;
         await HostFanOut.RunAsync(
@@ -144,7 +125,7 @@ public sealed class TestEtcdHostCommand : SshCommand
         output.Progress.Report("connecting");
         PreflightHost[] hosts = await Task.WhenAll(cluster.Select(work => PreflightHost.OpenAsync(
             work.Member,
-            StagedMember.Expect(work.StagingPath, work.Member, work.IsFirst),
+            StagedMember.Expect(work.StagingPath, topology, work.Member),
             connections.NameOf,
             member =>
             {

@@ -33,10 +33,6 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
 
     private int _wrong;
 
-    /// <summary>The first host must not have the CA's key either.</summary>
-    [Parameter]
-    public SwitchParameter ExcludeCaKey { get; set; }
-
     /// <summary>Gives one Boolean instead of rows; false also when a host could not be looked at.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
@@ -62,6 +58,5 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
 
     private protected override object? Verdict(int failedHosts) => Quiet ? failedHosts == 0 && _wrong == 0 : null;
 
-    private ExpectedFiles ExpectedFilesOf(MemberWork work)
-        => StagedMember.Expect(work.StagingPath, work.Member, work.IsFirst && !ExcludeCaKey);
+    private static ExpectedFiles ExpectedFilesOf(MemberWork work) => StagedMember.Expect(work.StagingPath, work.Topology, work.Member);
 }

@@ -44,7 +44,7 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         ClusterView view = await cluster.LookAsync(health, cluster.Members, cancellationToken);
         Disturbance[] asked = Step == EtcdQuorumStep.Add ? [new(Step, [])]
             : Member is null ? [.. cluster.Members.Select(m => new Disturbance(Step, m))]

@@ -138,7 +138,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, HostsAtOnce, "Asking the members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);
-            await using ClusterHealth health = cluster.Health(throughSsh: false);
+            await using ClusterHealth health = cluster.Health();
             ClusterView view = await cluster.LookAsync(health, [], cancellationToken);
             Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotProof.CompareAsync(
                 health, view, snapshot, warning => pipeline.WriteWarning($"{snapshot.Path}: {warning}"), cancellationToken);

@@ -59,7 +59,7 @@ public sealed class TestEtcdUpdateCommand : ClusterCommand
     {
         cluster.RequireWhole("Test-EtcdUpdate");
         EtcdTopology wanted = UpdateWay.Wanted(cluster.Topology, EtcdVersion, KubernetesVersion);
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         ClusterView view = await cluster.LookAsync(health, cluster.Topology.Members, cancellationToken);
         var update = new ClusterUpdate(view, wanted, cluster.StagingPath) { MayDowngrade = Downgrade };
         IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, health, cancellationToken);

@@ -31,7 +31,7 @@ public sealed class UndoEtcdUpdateCommand : UpdateCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         cluster.RequireWhole("Undo-EtcdUpdate");
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
 
         // Whether there is a way back, only the hosts of all members tell.
         await Task.WhenAll(cluster.Topology.Members.Select(m => cluster.Hosts.OpenAsync(m, cancellationToken)));

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Kubelet;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 
@@ -7,14 +6,6 @@ namespace EtcdHa.Commands;
 /// <summary>A cmdlet that takes members off their hosts. It looks first, says what that means for the quorum, and asks.</summary>
 public abstract class UninstallCommand : ClusterCommand
 {
-    /// <summary>The kubelet's systemd drop-in on the hosts.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
-    public string DropInPath { get; set; } = KubeletOptions.DefaultDropInPath;
-
-    /// <summary>The KubeletConfiguration file on the hosts.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
-    public string ConfigPath { get; set; } = KubeletOptions.DefaultConfigPath;
-
     /// <summary>Seconds etcd has to end once its manifest is gone.</summary>
     [Parameter, ValidateRange(1, 3600)]
     public int TimeoutSec { get; set; } = 90;
@@ -33,11 +24,10 @@ public abstract class UninstallCommand : ClusterCommand
     private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         bool endsCluster = EndsCluster(cluster);
-        var options = new KubeletOptions { DropInPath = DropInPath, ConfigPath = ConfigPath };
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(TimeoutSec), MayLoseQuorum = AllowQuorumLoss };
         Governor governor = cluster.Governor(health, ThisRun, settings);
-        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, governor, options, cluster.ThrottleLimit, cluster.Events)
+        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, governor, cluster.ThrottleLimit, cluster.Events)
         {
             WithoutData = cluster.Guard!.MembersWithoutData,
         };

@@ -74,7 +74,7 @@ public abstract class UpdateCommand : PlanCommand
         }
 
         await DataComparison.CheckOfOneVersionAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
-        if (!await update.PullAsync(cluster.Hosts, ContainerRuntimeEndpoint, ThrottleLimit, cluster.Events, cancellationToken))
+        if (!await update.PullAsync(cluster.Hosts, ThrottleLimit, cluster.Events, cancellationToken))
         {
             return;
         }
@@ -195,7 +195,7 @@ public abstract class UpdateCommand : PlanCommand
         CancellationToken cancellationToken)
     {
         await using ClusterWork work = cluster.With(link, members);
-        var run = new ClusterRun(work, MyInvocation.ToRun(), TimeoutSec, HealthTimeoutSec, throughSsh: false, AllowQuorumLoss)
+        var run = new ClusterRun(work, MyInvocation.ToRun(), TimeoutSec, HealthTimeoutSec, AllowQuorumLoss)
         {
             ChecksV2Store = update.ChecksV2Store,
         };
@@ -228,8 +228,8 @@ public abstract class UpdateCommand : PlanCommand
             if (others.Length > 0)
             {
                 string finding = $"the hosts differ in more than etcd: {string.Join("; ", others.AsEnumerable())}";
-                const string Remedy = "Give the parameters that the cluster was built with, such as -ExcludeCaKey or -KubeletSetting; or "
-                    + "run Install-EtcdCluster first, which shows each of these changes and asks.";
+                const string Remedy = "Record what the cluster was built with in the topology (caKeyHost, kubelet), or run "
+                    + "Install-EtcdCluster first, which shows each of these changes and asks.";
                 throw new EtcdClusterException("EtcdUpdateRefused", link, finding, Remedy) { Subject = plan };
             }
 

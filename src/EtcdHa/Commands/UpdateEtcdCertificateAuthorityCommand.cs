@@ -139,10 +139,10 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
             ThrottleLimit = ThrottleLimit,
         };
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         Governor governor = cluster.Governor(health, ThisRun, new GovernorSettings { Health = time });
         using CertificateRenewal renewal = cluster.Renewal(
-            topology, throughSsh: false, new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = time });
+            topology, new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = time });
         var rotation = new AuthorityRotation(
             topology, cluster.StagingPath, cluster.Hosts, health, governor, renewal, clients, settings, cluster.Events,
             cluster.Pipeline.WriteObject, TimeProvider.System)

@@ -73,10 +73,6 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[] ControlPlane { get; set; } = [];
 
-    /// <summary>Reaches the members' ports through each host's SSH connection only.</summary>
-    [Parameter]
-    public SwitchParameter ThroughSsh { get; set; }
-
     /// <summary>Seconds that members have to serve again after each renewal.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
@@ -95,7 +91,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             HealthTime = TimeSpan.FromSeconds(HealthTimeoutSec),
             IsTopologyNew = KeyAlgorithm is not null || AddSan.Length > 0,
         };
-        using CertificateRenewal renewal = cluster.Renewal(topology, ThroughSsh, settings);
+        using CertificateRenewal renewal = cluster.Renewal(topology, settings);
         IReadOnlyList<MemberRenewal> found = await renewal.LookAsync(
             members, Name ?? KubeadmCertificates.LeafNames, Within, cluster.Events, cancellationToken);
         if (found.Count < members.Length)
@@ -160,7 +156,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             return requested.Length == 0;
         }
 
-        await using ClusterHealth health = cluster.Health(ThroughSsh);
+        await using ClusterHealth health = cluster.Health();
         Governor governor = cluster.Governor(health, ThisRun, new GovernorSettings());
         await governor.LockAsync([.. renewed.Select(r => r.Member)], cancellationToken);
         if (!await renewal.RenewAllAsync(renewed, cluster.Pipeline.WriteObject, cluster.Events, cancellationToken))

@@ -77,7 +77,7 @@ public sealed class UpdateEtcdClusterCommand : UpdateCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         cluster.RequireWhole("Update-EtcdCluster");
-        await using ClusterHealth health = cluster.Health(throughSsh: false);
+        await using ClusterHealth health = cluster.Health();
         EtcdTopology wanted = UpdateWay.Wanted(cluster.Topology, EtcdVersion, KubernetesVersion);
         ClusterView view = await LookAsync(cluster, health, cancellationToken);
         await UpdateAsync(cluster, health, view, wanted, HoldLast, Downgrade, cancellationToken);

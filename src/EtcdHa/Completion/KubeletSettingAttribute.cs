@@ -30,7 +30,7 @@ public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
         return inputData;
     }
 
-    /// <summary>The fields as a JSON object, in which a plan keeps them; null: none.</summary>
+    /// <summary>The fields as a JSON object, in which a topology keeps them; null: none.</summary>
     internal static string? Text(IDictionary? fields) => fields is null or { Count: 0 } ? null : Node(fields)!.ToJsonString();
 
     private static JsonNode? Node(object? value) => value.Unwrapped() switch

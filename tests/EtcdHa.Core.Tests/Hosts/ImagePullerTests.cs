@@ -149,7 +149,7 @@ public sealed class ImagePullerTests : IDisposable
     {
         topology ??= Samples.Page() with { ImageTag = "3.6.8-0" };
         return ImagePuller.PullAsync(
-            host.Session, TestHost.Site(topology), endpoint, wait ?? TimeSpan.FromSeconds(30), new OperationLog(_ => { }, _warnings.Add),
+            host.Session, TestHost.Site(topology with { Kubelet = new() { ContainerRuntimeEndpoint = endpoint } }), wait ?? TimeSpan.FromSeconds(30), new OperationLog(_ => { }, _warnings.Add),
             TestContext.Current.CancellationToken);
     }
 }

@@ -10,7 +10,7 @@ public sealed class PlanDocumentTests
         Topology = Samples.Page() with { InitialClusterToken = "token", KubeadmApiVersion = "v1beta4" },
         StagingPath = "/tmp/staging",
         CreatedAt = new DateTimeOffset(2026, 11, 26, 10, 0, 0, TimeSpan.Zero),
-        Settings = new EtcdPlanSettings { CgroupDriver = "systemd", Generation = EtcdKubeletGeneration.ConfigFile },
+        Settings = new EtcdPlanSettings { StaleData = EtcdStaleData.MoveAside },
         KeepsQuorum = true,
         Warnings = ["careful"],
         Hosts = [new EtcdPlanHost { Member = Samples.Page().Members[1], HostName = "ubuntu@10.0.0.7", StateSha256 = "00", IsEtcdRunning = true, KubeletVersion = "v1.36.3" }],

@@ -63,8 +63,7 @@ public sealed class PlanDriftTests
     {
         string shown = PlanText.Of(Now with
         {
-            Topology = Now.Topology with { ImageRepository = "evil.example", DataDirectory = "/data", ExtraArgs = [new("quota-backend-bytes=1")], Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("log-level=debug")] }] },
-            Settings = new() { ContainerRuntimeEndpoint = "unix:///evil.sock" },
+            Topology = Now.Topology with { ImageRepository = "evil.example", DataDirectory = "/data", ExtraArgs = [new("quota-backend-bytes=1")], Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("log-level=debug")] }], Kubelet = new() { ContainerRuntimeEndpoint = "unix:///evil.sock" } },
         });
 
         Assert.All(

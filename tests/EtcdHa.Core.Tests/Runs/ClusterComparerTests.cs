@@ -98,7 +98,9 @@ public sealed class ClusterComparerTests
         cluster.Host.Write("/etc/kubernetes/manifests/etcd.yaml.bak", "x\n");
         cluster.Host.Write("/etc/kubernetes/pki/etcd/notes.txt", "x\n");
 
-        IReadOnlyList<EtcdDifference> rows = await RowsAsync(cluster, new EtcdPlanSettings { ExcludeCaKey = true });
+        cluster.Topology = cluster.Topology with { CaKeyHost = EtcdTopology.NoCaKeyHost };
+
+        IReadOnlyList<EtcdDifference> rows = await RowsAsync(cluster);
 
         EtcdDifference[] foreign = [.. rows.Where(r => r.Kind == EtcdDifferenceKind.ForeignFile)];
         Assert.Equal(
@@ -177,11 +179,11 @@ public sealed class ClusterComparerTests
         return cluster;
     }
 
-    private static async Task<IReadOnlyList<EtcdDifference>> RowsAsync(TestCluster cluster, EtcdPlanSettings? settings = null)
+    private static async Task<IReadOnlyList<EtcdDifference>> RowsAsync(TestCluster cluster)
     {
         await using ClusterHosts hosts = cluster.Connections();
         IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(hosts, null, 4, TimeProvider.System)
-            .CompareAsync(cluster.Request(settings), cluster.Events, TestContext.Current.CancellationToken);
+            .CompareAsync(cluster.Request(), cluster.Events, TestContext.Current.CancellationToken);
         Assert.Empty(cluster.Failures);
         return rows;
     }

@@ -45,6 +45,7 @@ public sealed class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, includeAuthorityKey: true));
 
         Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found.Certificates.AuthorityKey!));
+        Assert.Equal("infra0", found.Topology.CaKeyHost);
         string staging = cluster.StagingPath + "-again";
         ImportedStaging.Write(found.Topology, staging, found.Certificates);
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Path.Combine(staging, "pki/etcd/ca.key")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
@@ -56,6 +57,7 @@ public sealed class ClusterImporterTests
         // No etcd reads it: who keeps it elsewhere has nothing to do.
         Directory.Delete(cluster.StagingPath, recursive: true);
         found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+        Assert.Equal("none", found.Topology.CaKeyHost);
         ImportedStaging.Write(cluster.Topology = found.Topology, cluster.StagingPath, found.Certificates);
         Assert.True((await cluster.PlanAsync()).IsEmpty);
     }

@@ -152,7 +152,7 @@ public sealed class ClusterPlannerTests
     internal static async Task TakeSingleStepsAsync(TestCluster cluster)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        EtcdTopology topology = StagedTopology.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes);
+        EtcdTopology topology = StagedTopology.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
         cluster.Topology = topology;
         DateTimeOffset now = DateTimeOffset.UtcNow;
         var folder = new StagingFolder(cluster.StagingPath);

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Hosts;
-using EtcdHa.Core.Kubelet;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Remote;
@@ -66,6 +65,6 @@ public sealed class ClusterRemovalTests
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(1), Steady = TimeSpan.Zero };
         var governor = new Governor(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
-        return new ClusterRemoval(cluster.Topology, hosts, governor, new KubeletOptions(), 4, _events);
+        return new ClusterRemoval(cluster.Topology, hosts, governor, 4, _events);
     }
 }

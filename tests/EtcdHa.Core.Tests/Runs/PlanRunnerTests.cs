@@ -121,7 +121,7 @@ public sealed class PlanRunnerTests
             (Steps(s => s with { After = s.After with { Sha256 = null } }) with { Topology = evil }, 0),
             (Steps(s => s with { Diff = s.Diff.Replace("10.0.0.6", "10.0.0.7", StringComparison.Ordinal) }), 0),
             (Steps(s => s.Target == MemberSteps.ManifestPath ? s with { After = s.After with { Sha256 = null } } : s), 1),
-            (plan with { Settings = plan.Settings with { ConfigPath = "/etc/kubernetes/other.yaml" } }, 1),
+            (plan with { Topology = plan.Topology with { Kubelet = new() { ConfigPath = "/etc/kubernetes/other.yaml" } } }, 0),
             (Steps(s => s with { HostName = s.HostName is null ? null : other.HostName }) with { Hosts = [other] }, 1),
         ];
         foreach ((EtcdPlan edited, int looks) in edits)

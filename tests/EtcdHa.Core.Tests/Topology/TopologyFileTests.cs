@@ -227,6 +227,7 @@ public sealed class TopologyFileTests
         AssertFields(TopologyFileFields.Topology, root);
         AssertFields(TopologyFileFields.Member, definitions.GetProperty("member"));
         AssertFields(TopologyFileFields.NameValue, definitions.GetProperty("nameValue"));
+        AssertFields(KubeletFields.Names, definitions.GetProperty("kubelet"));
         AssertFields(EnvironmentFields.Variable, definitions.GetProperty("variable"));
         AssertFields(TopologyFileFields.Ssh, definitions.GetProperty("ssh"));
         AssertFields(TopologyFileFields.SshTarget, definitions.GetProperty("sshTarget"));

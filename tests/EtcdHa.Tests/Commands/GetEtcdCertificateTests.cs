@@ -8,7 +8,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
 {
     private const string Dead = """
         $topology = 0..1 | ForEach-Object { New-EtcdMember "infra$_" "192.0.2.$($_ + 6)" -SshTarget "ada@127.0.0.1:$($_ + 1)" } |
-            New-EtcdTopology -KeyAlgorithm ECDSA-P256 -CertificateValidity 10d -WarningAction Ignore
+            New-EtcdTopology -KeyAlgorithm ECDSA-P256 -CertificateValidity 10d -ThroughSsh -WarningAction Ignore
         $null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet
 
         """;
@@ -16,7 +16,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
     [Fact]
     public void Without_one_host_and_member_that_answers_there_are_still_rows_and_an_error_a_host()
     {
-        ScriptResult result = Session.Invoke(Dead + "$topology | Get-EtcdCertificate -ThroughSsh");
+        ScriptResult result = Session.Invoke(Dead + "$topology | Get-EtcdCertificate");
         Assert.Equal(2, result.Errors.Count);
         Assert.All(result.Errors, error => Assert.IsAssignableFrom<EtcdSshException>(error.Exception));
 
@@ -32,11 +32,11 @@ public sealed class GetEtcdCertificateTests : CommandTest
     public void What_is_not_known_is_neither_filtered_out_nor_counted_as_right()
     {
         ScriptResult result = Session.Invoke(Dead + """
-            $all = $topology | Get-EtcdCertificate -ThroughSsh -ErrorAction Ignore
+            $all = $topology | Get-EtcdCertificate -ErrorAction Ignore
             @($all | Where-Object DaysLeft -LT 3).Count
-            @($topology | Get-EtcdCertificate -Within 3d -ThroughSsh -ErrorAction Ignore).Count
-            $topology | Get-EtcdCertificate -Quiet -Within 3d -ThroughSsh -ErrorAction Ignore
-            @($all | Get-EtcdCertificate -ThroughSsh -ErrorAction Ignore).Count
+            @($topology | Get-EtcdCertificate -Within 3d -ErrorAction Ignore).Count
+            $topology | Get-EtcdCertificate -Quiet -Within 3d -ErrorAction Ignore
+            @($all | Get-EtcdCertificate -ErrorAction Ignore).Count
             """);
         Assert.Equal([4, 4, false, 13], result.Output.Select(o => o!.BaseObject));
     }

@@ -23,7 +23,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
             "without its etcd ports",
             [
                 "$changed | Install-EtcdCluster -SkipHostCheck -Force -HealthTimeoutSec 2",
-                "$topology | Install-EtcdKubeletService -ConfigPath /etc/kubernetes/another.yaml -HealthTimeoutSec 2",
+                "$otherKubelet | Install-EtcdKubeletService -HealthTimeoutSec 2",
                 "$topology | Uninstall-EtcdMember -Member infra0 -Confirm:$false -TimeoutSec 2",
             ]
         },
@@ -34,6 +34,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
     public async Task With_one_member_lost_no_command_takes_a_second(string loss, string[] commands)
     {
         Session.Set("changed", WithSnapshots("3"));
+        Session.Set("otherKubelet", Cluster.Topology with { Kubelet = new() { ConfigPath = "/etc/kubernetes/another.yaml" } });
         Run("$PSDefaultParameterValues = @{ '*-Etcd*:StagingPath' = $staging }");
         string[] before = [Etcd(Hosts[0]), Etcd(Hosts[1])];
         using (loss == "unplugged" ? Faults.Unplugged(Hosts[2]) : Faults.WithoutEtcdPorts(Hosts[2]))

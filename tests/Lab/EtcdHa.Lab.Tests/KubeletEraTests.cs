@@ -64,7 +64,8 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
 
     private void RequireRefused(string driver, LabHost host)
     {
-        Outcome outcome = Outcome.Of(_session.Run($"$topology | Install-EtcdKubeletService -Member {host.Name} -CgroupDriver {driver}"));
+        _session.Set("other", _session.Get<EtcdTopology>("topology").Single() with { Kubelet = new() { CgroupDriver = driver } });
+        Outcome outcome = Outcome.Of(_session.Run($"$other | Install-EtcdKubeletService -Member {host.Name}"));
         outcome.RequireOneError("CgroupDriverMismatch", host.Name);
     }
 

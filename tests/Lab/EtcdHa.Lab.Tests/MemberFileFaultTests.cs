@@ -86,7 +86,8 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void With_ExcludeCaKey_the_first_host_must_not_have_it_either()
     {
-        EtcdFileCheck wrong = Assert.Single(Run<EtcdFileCheck>($"{Check} -ExcludeCaKey"), c => !c.Passed);
+        Session.Set("topology", Cluster.Topology with { CaKeyHost = EtcdTopology.NoCaKeyHost });
+        EtcdFileCheck wrong = Assert.Single(Run<EtcdFileCheck>(Check), c => !c.Passed);
         Assert.Equal((Hosts[0].Name, $"{Pki}/etcd/ca.key"), (wrong.Member.Name, wrong.Path));
     }
 

@@ -25,7 +25,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Unprotect-EtcdSnapshot"] = "Unprotect-EtcdSnapshot \"$staging/pki/etcd/ca.crt\" -KeyPath \"$staging/pki/etcd/ca.key\" -WhatIf",
         ["Remove-EtcdSnapshot"] = "Remove-EtcdSnapshot \"$work\" -KeepLast 1 -WhatIf",
         ["Remove-EtcdStaging"] = "Remove-EtcdStaging \"$work/other\" -WhatIf",
-        ["Install-EtcdKubeletService"] = "$topology | Install-EtcdKubeletService -ConfigPath /etc/kubernetes/another.yaml -WhatIf",
+        ["Install-EtcdKubeletService"] = "$otherKubelet | Install-EtcdKubeletService -WhatIf",
         ["Install-EtcdImage"] = "$older | Install-EtcdImage -WhatIf",
         ["Copy-EtcdClientFiles"] = "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDirectory /etc/control-plane -WhatIf",
         ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -Force -WhatIf",
@@ -60,6 +60,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Session.Set("work", work);
         Directory.SetLastWriteTimeUtc(Directory.CreateDirectory(Path.Combine(work, ".old.cluster.part")).FullName, DateTime.UnixEpoch);
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] });
+        Session.Set("otherKubelet", Cluster.Topology with { Kubelet = new() { ConfigPath = "/etc/kubernetes/another.yaml" } });
         Session.Set("older", Cluster.Topology with { ImageTag = "3.5.16-0" });
         Session.Set("target", $"ubuntu@{Hosts[2].Address}");
         Run("$topology | New-EtcdKubeadmConfig -StagingPath \"$work/other\" | New-EtcdCertificateSet").RequireNoErrors();

@@ -113,7 +113,7 @@ internal static class ImageCheck
         try
         {
             KubeletFacts facts = look.Of(KubeletFacts.Query);
-            (ImageTool tool, FoundRuntime? runtime) = ImagePuller.Choose(subject, subject.Options.ContainerRuntimeEndpoint, facts, []);
+            (ImageTool tool, FoundRuntime? runtime) = ImagePuller.Choose(subject, facts, []);
             return (tool, runtime, null);
         }
         catch (EtcdHostException e)

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Hosts.Preflight;
 internal sealed class KubeletCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)
-        => KubeletFacts.Query with { Steps = [new UnitStep(MemberSteps.KubeletUnit, [KubeletOptions.DefaultDropInPath], "")] };
+        => KubeletFacts.Query with { Steps = [new UnitStep(MemberSteps.KubeletUnit, [subject.Kubelet.DropInPath], "")] };
 
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
@@ -18,7 +18,7 @@ internal sealed class KubeletCheck : IHostCheck
             ? [CheckResult.Of(EtcdHostCheckKind.Kubelet, new EtcdHostException(id, subject.HostName), subject.HostName)]
             :
             [
-                OfUnit(unit, answer.State.Paths[KubeletOptions.DefaultDropInPath].Kind == PathKind.File),
+                OfUnit(unit, answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File),
                 OfVersion(version!, subject.Topology.KubernetesVersion),
             ];
     }

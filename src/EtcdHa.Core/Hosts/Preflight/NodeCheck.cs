@@ -10,7 +10,7 @@ internal sealed class NodeCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
-        var unmet = KubeletDemands.Unmet(subject, new(Setting: subject.Options.KubeletSetting), facts).ToDictionary();
+        var unmet = KubeletDemands.Unmet(subject, subject.Kubelet, facts).ToDictionary();
         CheckResult Result(EtcdHostCheckKind kind, CheckResult passed)
             => unmet.TryGetValue(kind, out EtcdHostException? error) ? Of(kind, error, subject.HostName) : passed;
         yield return Result(

@@ -9,10 +9,10 @@ internal sealed class RuntimeCheck : IHostCheck
 {
     // What the kubelet is told already, by EtcdHa or by hand: the last line counts, as a flag goes before the file.
     public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
-        for file in {{PosixShell.Join(KubeletOptions.PageConfigPath, KubeletOptions.DefaultConfigPath)}}; do
+        for file in {{PosixShell.Join(KubeletOptions.PageConfigPath, subject.Kubelet.ConfigPath)}}; do
             if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi
         done
-        drop_in={{KubeletOptions.DefaultDropInPath}}
+        drop_in={{PosixShell.Quote(subject.Kubelet.DropInPath)}}
         if [ -f "$drop_in" ]; then sed -n 's/.*--cgroup-driver=\([a-z]*\).*/kubelet-driver|\1/p' "$drop_in"; fi
         """.ReplaceLineEndings("\n")) { Needs = [KubeletFacts.Query] };
 
@@ -26,13 +26,10 @@ internal sealed class RuntimeCheck : IHostCheck
                 "Install and start containerd or CRI-O, or Docker with cri-dockerd.")];
         }
 
-        PreflightOptions told = subject.Options;
-        var options = new KubeletOptions(
-            CgroupDriver: told.CgroupDriver, ContainerRuntimeEndpoint: told.ContainerRuntimeEndpoint, Setting: told.KubeletSetting);
         try
         {
             KubeletSettings settings = KubeletChoice.Decide(
-                subject.HostName, options, facts.Version, subject.Topology.KubernetesVersion, facts.Runtimes);
+                subject.HostName, subject.Kubelet, facts.Version, subject.Topology.KubernetesVersion, facts.Runtimes);
             FoundRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.Runtime == settings.Runtime);
             return OfSettings(settings, runtime, answer.Values("kubelet-driver").LastOrDefault());
         }
@@ -41,7 +38,7 @@ internal sealed class RuntimeCheck : IHostCheck
             EtcdHostCheckKind kind = e.ErrorId switch
             {
                 "CgroupDriverMismatch" => EtcdHostCheckKind.CgroupDriver,
-                "KubeletSettingWithoutFile" => EtcdHostCheckKind.Kubelet,
+                "KubeletSettingWithoutFile" or "KubeletFlagRemoved" or "KubeletFieldUnknown" => EtcdHostCheckKind.Kubelet,
                 _ => EtcdHostCheckKind.ContainerRuntime,
             };
             return [CheckResult.Of(kind, e, subject.HostName)];
@@ -55,7 +52,8 @@ internal sealed class RuntimeCheck : IHostCheck
         foreach (string warning in settings.Warnings)
         {
             yield return Warn(
-                Kind, warning.TrimEnd('.'), "Look at the host's container runtime, or name it with -ContainerRuntimeEndpoint.");
+                Kind, warning.TrimEnd('.'),
+                "Look at the host's container runtime, or name it in kubelet.containerRuntimeEndpoint of the topology.");
         }
 
         if (runtime is null)

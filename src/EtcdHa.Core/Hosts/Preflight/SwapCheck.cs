@@ -21,7 +21,7 @@ internal sealed class SwapCheck : IHostCheck
         string areas = string.Join(", ", lines.Skip(1));
         yield return lines.Length == 0 ? Untold(Kind, "whether it swaps")
             : areas.Length == 0 ? Pass(Kind, "no swap")
-            : KubeletConfiguration.TurnsOff(subject.Options.KubeletSetting, "failSwapOn")
+            : KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn")
                 ? Warn(Kind, $"swap is on: {areas}; the kubelet is told to start with it", Remedy)
             : answer.State.Units[MemberSteps.KubeletUnit].IsRunning ? Warn(Kind, $"swap is on: {areas}; the kubelet runs with it", Remedy)
             : Error(Kind, $"swap is on: {areas}; the kubelet does not start with it", Remedy);

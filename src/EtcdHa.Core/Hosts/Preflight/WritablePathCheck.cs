@@ -1,4 +1,3 @@
-using EtcdHa.Core.Kubelet;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Remote;
 using static EtcdHa.Core.Hosts.Preflight.CheckResult;
@@ -81,7 +80,7 @@ internal sealed class WritablePathCheck : IHostCheck
         UnixPath.Parent(EtcdTopology.DefaultManifestDirectory),
         subject.Topology.CertificatesDirectory,
         subject.Topology.DataDirectory,
-        UnixPath.Parent(KubeletOptions.DefaultDropInPath),
+        UnixPath.Parent(subject.Kubelet.DropInPath),
         "/var/lib/kubelet",
     ];
 }

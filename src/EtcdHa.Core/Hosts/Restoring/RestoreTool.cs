@@ -18,7 +18,7 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanRai
     public static async Task<RestoreTool> FindAsync(
         HostSession session, MemberSite site, OperationLog log, CancellationToken cancellationToken)
     {
-        await ImagePuller.PullAsync(session, site, site.Settings.ContainerRuntimeEndpoint, PullTime, log, cancellationToken);
+        await ImagePuller.PullAsync(session, site, PullTime, log, cancellationToken);
         KubeletFacts facts = await session.AskAsync(KubeletFacts.Query, cancellationToken);
         if (ImagePuller.RunnerOf(facts, EtcdImage.For(site.Topology), RestoreMark.Folder(site.Topology)) is not { } functions)
         {

@@ -84,13 +84,13 @@ public sealed class HostCheckTests
         => Assert.Equal(expected, Node(lines, EtcdHostCheckKind.CgroupVersion, setting));
 
     private static string Node(string lines, EtcdHostCheckKind kind, string? setting = null)
-        => Line(new NodeCheck().Evaluate(Subject(new(KubeletSetting: setting)), Facts(lines)).Single(r => r.Check == kind));
+        => Line(new NodeCheck().Evaluate(Subject(change: t => t with { Kubelet = new() { Settings = setting } }), Facts(lines)).Single(r => r.Check == kind));
 
     [Fact]
     public void B33_Swap_that_the_kubelet_is_told_to_put_up_with()
         => Assert.Equal(
             "Warning: swap is on: /dev/sda2; the kubelet is told to start with it",
-            Only(new SwapCheck(), "swap|Filename\nswap|/dev/sda2", Looping, Subject(new(KubeletSetting: """{"failSwapOn":false}"""))));
+            Only(new SwapCheck(), "swap|Filename\nswap|/dev/sda2", Looping, Subject(change: t => t with { Kubelet = new() { Settings = """{"failSwapOn":false}""" } })));
 
     [Theory]
     [InlineData("inotify|128|20|8192|90", false, "Passed: 128 instances and 8192 watches")]
@@ -146,7 +146,7 @@ public sealed class HostCheckTests
     [InlineData("containerd-config|SystemdCgroup = true", "cgroupfs", "Error: the cgroup driver is to be cgroupfs, but that of Containerd (unix:///run/containerd/containerd.sock) is systemd; nothing was changed.")]
     public void Fault26_Cgroup_driver(string lines, string? asked, string expected)
     {
-        CheckResult[] results = [.. new RuntimeCheck().Evaluate(Subject(new(CgroupDriver: asked)), Facts(Containerd + lines))];
+        CheckResult[] results = [.. new RuntimeCheck().Evaluate(Subject(change: t => t with { Kubelet = new() { CgroupDriver = asked } }), Facts(Containerd + lines))];
         CheckResult driver = results.Single(r => r.Check == EtcdHostCheckKind.CgroupDriver);
         Assert.Equal(expected, Line(driver));
         Assert.Equal(driver.Severity == EtcdCheckSeverity.Error ? "CgroupDriverMismatch" : null, driver.ErrorId);

@@ -1,0 +1,24 @@
+namespace EtcdHa;
+
+/// <summary>How the kubelet of the hosts is configured. A property that is null has its default; in the options of a member, it has the
+/// value of the topology.</summary>
+public sealed record EtcdKubeletOptions
+{
+    /// <summary>The systemd drop-in. Default: /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf.</summary>
+    public string? DropInPath { get; init; }
+
+    /// <summary>The KubeletConfiguration file. Default: /etc/kubernetes/kubelet-etcd.yaml.</summary>
+    public string? ConfigPath { get; init; }
+
+    /// <summary>The generation of the kubelet's files. Default: chosen by the kubelet version on the host.</summary>
+    public EtcdKubeletGeneration? Generation { get; init; }
+
+    /// <summary>The cgroup driver, systemd or cgroupfs. Default: the driver of the container runtime.</summary>
+    public string? CgroupDriver { get; init; }
+
+    /// <summary>The socket of the container runtime, <c>unix://…</c>. Default: detected on the host.</summary>
+    public string? ContainerRuntimeEndpoint { get; init; }
+
+    /// <summary>Additional KubeletConfiguration fields as a JSON object, such as <c>{"failCgroupV1":false}</c>.</summary>
+    public string? Settings { get; init; }
+}
