@@ -9512,6 +9512,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DisableBootstrap</maml:name>
+          <maml:description>
+            <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
             <maml:para>Asks nothing. What would stop the running cluster is refused all the same.</maml:para>
@@ -9687,6 +9698,18 @@
         <maml:name>SkipHostCheck</maml:name>
         <maml:description>
           <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>DisableBootstrap</maml:name>
+        <maml:description>
+          <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17278,6 +17301,17 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
@@ -17421,6 +17455,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FinishUpgrade</maml:name>
+        <maml:description>
+          <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -18603,6 +18649,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
@@ -18775,6 +18832,18 @@
         <maml:name>SkipSnapshot</maml:name>
         <maml:description>
           <maml:para>Saves no snapshot of the others' data first.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FinishUpgrade</maml:name>
+        <maml:description>
+          <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
