@@ -103,85 +103,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -197,17 +118,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -355,78 +265,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -437,18 +275,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -1347,17 +1173,6 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -1383,85 +1198,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -1477,17 +1213,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -1574,17 +1299,6 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
@@ -1610,85 +1324,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -1704,17 +1339,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -1803,18 +1427,6 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
@@ -1840,78 +1452,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -1922,18 +1462,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -2662,7 +2190,7 @@
     </command:details>
     <maml:description>
       <maml:para>kubeadmcfg.yaml goes to the SSH user's home, the pki tree to the certificates directory, owned by root: keys 0600, certificates 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before a host is connected to: an etcd that runs would serve them at once.</maml:para>
-      <maml:para>The CA's key goes to the first host of the topology only, as on the page; with -ExcludeCaKey to none. A host that holds another CA is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each other.</maml:para>
+      <maml:para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each other.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2678,17 +2206,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
@@ -2832,18 +2349,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
@@ -3011,7 +2516,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Keep the key of the CA on the workstation ----------</maml:title>
-        <dev:code>$topology | New-EtcdCertificateSet | Copy-EtcdMemberFiles -ExcludeCaKey</dev:code>
+        <dev:code>New-EtcdTopology $members -ExcludeCaKey | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet | Copy-EtcdMemberFiles</dev:code>
         <dev:remarks>
           <maml:para>The CA's key stays on the workstation.</maml:para>
           <maml:para></maml:para>
@@ -3671,17 +3176,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Asks the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaPath</maml:name>
           <maml:description>
             <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
@@ -3764,85 +3258,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -3858,17 +3273,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -4009,17 +3413,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Asks the client ports through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaPath</maml:name>
           <maml:description>
             <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
@@ -4102,85 +3495,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -4196,17 +3510,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -4342,18 +3645,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Asks the client ports through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaPath</maml:name>
         <maml:description>
           <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
@@ -4438,78 +3729,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -4520,18 +3739,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -4636,9 +3843,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: A standing cluster of which only the topology file is left ----------</maml:title>
-        <dev:code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key -ThroughSsh</dev:code>
+        <dev:code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key</dev:code>
         <dev:remarks>
-          <maml:para>Asks the endpoints through each host's SSH connection, as a client with this certificate.</maml:para>
+          <maml:para>Queries the endpoints as a client with this certificate.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5856,17 +5063,6 @@
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds a host and its member have to answer, connecting and logging in included.</maml:para>
@@ -5999,17 +5195,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
@@ -6145,18 +5330,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -6331,7 +5504,7 @@
     <maml:description>
       <maml:para>State is the arithmetic of the quorum: of n members that vote, n / 2 + 1 must serve. Ok: every member serves, one more may fail, and nothing else is wrong. Degraded: one more may fail, but something is not as it should be. AtRisk: one more loss stops the cluster, or an alarm has stopped its writes already. NoQuorum: it does not answer. Unknown: that could not be told, or another cluster answered; it is never Ok. Reason says why, in one line.</maml:para>
       <maml:para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows clients, or, where the port between members can be reached from here too (2380), one that it shows other members. With -ThroughSsh the backups count that hosts take by themselves (Get-EtcdBackupSchedule).</maml:para>
-      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is logged in to unless -ThroughSsh is given. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
+      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is logged in to unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -7239,85 +6412,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -7333,17 +6427,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -7433,78 +6516,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -7515,18 +6526,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -10535,9 +9534,9 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
+          <maml:name>SkipHostCheck</maml:name>
           <maml:description>
-            <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
+            <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10546,9 +9545,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHostCheck</maml:name>
+          <maml:name>DisableBootstrap</maml:name>
           <maml:description>
-            <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
+            <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10614,85 +9613,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -10708,17 +9628,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -10830,9 +9739,9 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
+        <maml:name>SkipHostCheck</maml:name>
         <maml:description>
-          <maml:para>Reaches the client ports through each host's SSH connection.</maml:para>
+          <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10842,9 +9751,9 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SkipHostCheck</maml:name>
+        <maml:name>DisableBootstrap</maml:name>
         <maml:description>
-          <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
+          <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10914,78 +9823,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -10996,18 +9833,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -11171,18 +9996,6 @@
           <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds the pull may take.</maml:para>
@@ -11302,18 +10115,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -11444,10 +10245,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Pull on a host with two container runtimes ----------</maml:title>
-        <dev:code>$topology | Install-EtcdImage -Member infra1 -ContainerRuntimeEndpoint unix:///var/run/crio/crio.sock -TimeoutSec 1200</dev:code>
+        <maml:title>---------- Example 2: Pull over a slow connection ----------</maml:title>
+        <dev:code>$topology | Install-EtcdImage -Member infra1 -TimeoutSec 1200</dev:code>
         <dev:remarks>
-          <maml:para>One host, for its CRI-O, over a slow line.</maml:para>
+          <maml:para>Allows 20 minutes for the pull on one host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -11481,7 +10282,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; -ConfigPath takes the page's own path.</maml:para>
+      <maml:para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; the kubelet field of the topology sets other paths, the cgroup driver, the container runtime and additional settings (see about_EtcdHa_Topology).</maml:para>
       <maml:para>The files are those of the documented page as it was for the kubelet that is found on the host: up to 1.26 a drop-in with flags only, since 1.27 a drop-in and a KubeletConfiguration. Container runtime and cgroup driver are found on the host, too: containerd, CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. A flag the kubelet no longer has, several runtimes, or a cgroup driver that is not the runtime's is an error before anything is touched. A KubeletConfiguration left from another generation stays and has no effect, as no drop-in names it.</maml:para>
       <maml:para>A drop-in or KubeletConfiguration with settings of somebody's own is replaced, too: a warning names what the kubelet will no longer be given, and the file stays beside the new one, its name followed by the first digits of its hash, which systemd does not read.</maml:para>
       <maml:para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. It is up when it listens on its healthz port and its journal tells that its start is through, or else when it has run for three quarters of a second. When it does not get so far, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a time, the next one when the cluster is healthy.</maml:para>
@@ -11535,85 +10336,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation: Flags113, Flags115 and Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's, or the page's where that cannot be told.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found, or the page's where there is none.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
@@ -11761,78 +10483,6 @@
         <dev:defaultValue>16</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation: Flags113, Flags115 and Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's, or the page's where that cannot be told.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found, or the page's where there is none.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the kubelet has to come up.</maml:para>
@@ -11961,26 +10611,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Configure one host that runs two container runtimes ----------</maml:title>
-        <dev:code>$topology | Install-EtcdKubeletService -Member infra1 -CgroupDriver cgroupfs -ContainerRuntimeEndpoint unix:///var/run/crio/crio.sock</dev:code>
+        <maml:title>---------- Example 2: Allow cgroup v1 ----------</maml:title>
+        <dev:code>New-EtcdTopology $members -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</dev:code>
         <dev:remarks>
-          <maml:para>One host, whose kubelet is to use CRI-O, which must have the cgroupfs driver.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 3: Write the flags of an older page ----------</maml:title>
-        <dev:code>$topology | Install-EtcdKubeletService -Generation Flags115</dev:code>
-        <dev:remarks>
-          <maml:para>A drop-in with flags, no KubeletConfiguration, also where the kubelet is newer.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 4: Have the kubelet put up with cgroup v1 ----------</maml:title>
-        <dev:code>$topology | Install-EtcdKubeletService -KubeletSetting @{ failCgroupV1 = $false }</dev:code>
-        <dev:remarks>
-          <maml:para>Kubelets from 1.35 on do not start on such hosts otherwise.</maml:para>
+          <maml:para>Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -12491,17 +11125,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports, where health is asked for, through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
             <maml:para>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</maml:para>
@@ -12631,17 +11254,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the client ports, where health is asked for, through each host's SSH connection.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -12774,18 +11386,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the client ports, where health is asked for, through each host's SSH connection.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -13610,85 +12210,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -13704,17 +12225,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -13862,78 +12372,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -13944,18 +12382,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -16381,7 +14807,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster; the first is the page's HOST0, which gets the CA's key.</maml:para>
+            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -16554,6 +14980,119 @@
           <dev:defaultValue>87600h</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyHost</maml:name>
+          <maml:description>
+            <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the first member</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ExcludeCaKey</maml:name>
+          <maml:description>
+            <maml:para>Keeps the CA's private key off every host. The same as -CaKeyHost none.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThroughSsh</maml:name>
+          <maml:description>
+            <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DropInPath</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfigPath</maml:name>
+          <maml:description>
+            <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Generation</maml:name>
+          <maml:description>
+            <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdKubeletGeneration</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Auto</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CgroupDriver</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ContainerRuntimeEndpoint</maml:name>
+          <maml:description>
+            <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubeletSetting</maml:name>
+          <maml:description>
+            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
+          <dev:type>
+            <maml:name>IDictionary</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthCheckTimeout</maml:name>
           <maml:description>
             <maml:para>Time etcd may take to become healthy after its start before the kubelet starts it anew: a TimeSpan or a duration such as 4m (the default). kubeadm's timeouts.controlPlaneComponentHealthCheck, before v1beta4 apiServer.timeoutForControlPlane.</maml:para>
@@ -16720,7 +15259,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster; the first is the page's HOST0, which gets the CA's key.</maml:para>
+            <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -16904,6 +15443,119 @@
           <dev:defaultValue>87600h</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyHost</maml:name>
+          <maml:description>
+            <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the first member</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ExcludeCaKey</maml:name>
+          <maml:description>
+            <maml:para>Keeps the CA's private key off every host. The same as -CaKeyHost none.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThroughSsh</maml:name>
+          <maml:description>
+            <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DropInPath</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfigPath</maml:name>
+          <maml:description>
+            <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Generation</maml:name>
+          <maml:description>
+            <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdKubeletGeneration</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Auto</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CgroupDriver</maml:name>
+          <maml:description>
+            <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ContainerRuntimeEndpoint</maml:name>
+          <maml:description>
+            <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the host</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubeletSetting</maml:name>
+          <maml:description>
+            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
+          <dev:type>
+            <maml:name>IDictionary</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthCheckTimeout</maml:name>
           <maml:description>
             <maml:para>Time etcd may take to become healthy after its start before the kubelet starts it anew: a TimeSpan or a duration such as 4m (the default). kubeadm's timeouts.controlPlaneComponentHealthCheck, before v1beta4 apiServer.timeoutForControlPlane.</maml:para>
@@ -17058,7 +15710,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster; the first is the page's HOST0, which gets the CA's key.</maml:para>
+          <maml:para>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
         <dev:type>
@@ -17234,6 +15886,114 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>87600h</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CaKeyHost</maml:name>
+        <maml:description>
+          <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>the first member</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ExcludeCaKey</maml:name>
+        <maml:description>
+          <maml:para>Keeps the CA's private key off every host. The same as -CaKeyHost none.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThroughSsh</maml:name>
+        <maml:description>
+          <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>DropInPath</maml:name>
+        <maml:description>
+          <maml:para>The kubelet's systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ConfigPath</maml:name>
+        <maml:description>
+          <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Generation</maml:name>
+        <maml:description>
+          <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdKubeletGeneration</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Auto</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CgroupDriver</maml:name>
+        <maml:description>
+          <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>found on the host</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ContainerRuntimeEndpoint</maml:name>
+        <maml:description>
+          <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>found on the host</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KubeletSetting</maml:name>
+        <maml:description>
+          <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
+        <dev:type>
+          <maml:name>IDictionary</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthCheckTimeout</maml:name>
@@ -18499,6 +17259,7 @@
     </command:details>
     <maml:description>
       <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
+      <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
       <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
       <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
       <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
@@ -18567,85 +17328,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -18661,17 +17343,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MemberId</maml:name>
@@ -18818,78 +17489,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -18900,18 +17499,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MemberId</maml:name>
@@ -19679,85 +18266,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -19773,17 +18281,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -19930,78 +18427,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -20012,18 +18437,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -20228,85 +18641,6 @@
           <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -20322,17 +18656,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -20514,78 +18837,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -20596,18 +18847,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
@@ -21219,85 +19458,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -21313,17 +19473,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
@@ -21505,85 +19654,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -21599,17 +19669,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
@@ -21792,78 +19851,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -21874,18 +19861,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>LostMember</maml:name>
@@ -23119,7 +21094,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Reaches the client port through each host's SSH connection.</maml:para>
+            <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23315,7 +21290,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Reaches the client port through each host's SSH connection.</maml:para>
+            <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23513,7 +21488,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Reaches the client port through each host's SSH connection.</maml:para>
+          <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24212,42 +22187,6 @@
           <dev:defaultValue>Native</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn off the kubelet starts also with cgroup v1 or swap.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What will be done about data that an earlier member left where none is installed: what is to be moved aside or adopted is no error.</maml:para>
@@ -24390,42 +22329,6 @@
           <dev:defaultValue>Native</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn off the kubelet starts also with cgroup v1 or swap.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What will be done about data that an earlier member left where none is installed: what is to be moved aside or adopted is no error.</maml:para>
@@ -24563,42 +22466,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Native</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver Install-EtcdKubeletService will be given, systemd or cgroupfs. Default: the container runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…; needed only where a host has several. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration that Install-EtcdKubeletService will be given: with failCgroupV1 or failSwapOn off the kubelet starts also with cgroup v1 or swap.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
@@ -24812,17 +22679,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>The first host must not have the CA's key either.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdMemberFiles</maml:name>
@@ -24920,17 +22776,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>The first host must not have the CA's key either.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
     </command:syntax>
@@ -25030,18 +22875,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>The first host must not have the CA's key either.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -26503,85 +24336,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -26597,17 +24351,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -26754,78 +24497,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -26836,18 +24507,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -27097,30 +24756,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
@@ -27251,30 +24886,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -27486,30 +25097,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
@@ -27640,30 +25227,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The kubelet's systemd drop-in on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
@@ -28698,17 +26261,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
             <maml:para>Seconds that members have to serve again after each renewal.</maml:para>
@@ -28888,18 +26440,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the members' ports through each host's SSH connection only.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
@@ -29740,85 +27280,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -29834,17 +27295,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -30025,85 +27475,6 @@
           <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>DropInPath</maml:name>
-          <maml:description>
-            <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfigPath</maml:name>
-          <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Generation</maml:name>
-          <maml:description>
-            <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags113</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags115</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Flags123</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">ConfigFile</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdKubeletGeneration</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CgroupDriver</maml:name>
-          <maml:description>
-            <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ContainerRuntimeEndpoint</maml:name>
-          <maml:description>
-            <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the host</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
-          <maml:description>
-            <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-          <dev:type>
-            <maml:name>IDictionary</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
             <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -30119,17 +27490,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExcludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Keeps the CA's key off every host.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -30334,78 +27694,6 @@
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>DropInPath</maml:name>
-        <maml:description>
-          <maml:para>The systemd drop-in on the hosts. Its name must sort after kubeadm's 10-kubeadm.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConfigPath</maml:name>
-        <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The page's own is /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>/etc/kubernetes/kubelet-etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Generation</maml:name>
-        <maml:description>
-          <maml:para>The documented page's generation of the kubelet's files, as for Install-EtcdKubeletService; Auto (default) goes by the kubelet's version on the host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdKubeletGeneration</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CgroupDriver</maml:name>
-        <maml:description>
-          <maml:para>The cgroup driver, systemd or cgroupfs; it must be the container runtime's. Default: the runtime's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ContainerRuntimeEndpoint</maml:name>
-        <maml:description>
-          <maml:para>The container runtime's socket, unix://…. Default: the one that is found.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>found on the host</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
-        <maml:description>
-          <maml:para>Further fields of the KubeletConfiguration, @{ failCgroupV1 = $false; volumePluginDir = '/var/lib/kubelet/volumeplugins' }; fields within a field are a hashtable of their own. Those that running etcd depends on are refused, and all of them where the kubelet is older than 1.27 and gets flags.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
-        <dev:type>
-          <maml:name>IDictionary</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
           <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
@@ -30416,18 +27704,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExcludeCaKey</maml:name>
-        <maml:description>
-          <maml:para>Keeps the CA's key off every host.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>

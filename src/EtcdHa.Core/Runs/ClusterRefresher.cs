@@ -52,6 +52,7 @@ internal sealed class ClusterRefresher(
             given with
             {
                 ClusterId = id,
+                CaKeyHost = CaKeyHostAmong([.. members.Select(m => m.Member)], isStagedOwn ? staged : null),
                 InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
                     : MostCommon(configured.Select(h => h.Files.Settings[MemberArguments.InitialClusterToken])),
                 IsTokenGenerated = configured.Length == 0 && stale.IsTokenGenerated,
@@ -85,6 +86,16 @@ internal sealed class ClusterRefresher(
 
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
+
+    // The CA key stays with its member through a rename, and leaves the cluster with a member that was removed.
+    private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
+    {
+        EtcdTopology decided = StagedTopology.WithCaKeyHost(given, staged);
+        return decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder ? decided.CaKeyHost
+            : (members.FirstOrDefault(m => m.Name == holder.Name)
+                ?? members.FirstOrDefault(m => m.Address == holder.Address && given.Members.All(old => old.Name != m.Name)))?.Name
+                ?? EtcdTopology.NoCaKeyHost;
+    }
 
     private EtcdClusterException NotFound()
         => new("RefreshClusterNotFound", given, string.Join("; ", given.Members.Select(m => $"{m}: {Describe(m.Address)}")))

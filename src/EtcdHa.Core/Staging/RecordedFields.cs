@@ -8,6 +8,8 @@ internal static class RecordedFields
     // The recorded fields other than the cluster ID and the token. Copy takes the topology and the source of the field.
     private static readonly (Func<EtcdTopology, bool> IsUnset, Func<EtcdTopology, EtcdTopology, EtcdTopology> Copy)[] Decisions =
     [
+        (t => t.CaKeyHost is null, (t, source) => source.CaKeyHost is EtcdTopology.NoCaKeyHost || t.Members.Any(source.HoldsCaKey)
+            ? t with { CaKeyHost = source.CaKeyHost } : t),
     ];
 
     /// <summary>Takes the recorded fields from the topology's file as it is now, if that file still describes the cluster.</summary>

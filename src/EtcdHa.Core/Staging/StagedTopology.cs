@@ -16,7 +16,7 @@ internal static class StagedTopology
             return topology;
         }
 
-        topology = RecordedFields.FromStaged(topology, staged);
+        topology = RecordedFields.FromStaged(WithCaKeyHost(topology, staged), staged);
         string refresh = RefreshCommand.For(topology, stagingPath);
         if (IsUndecided(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsUndecided(topology)))
         {
@@ -31,6 +31,13 @@ internal static class StagedTopology
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
             : throw new EtcdStagingException("StagingTokenDiffers", stagingPath, NameOf(staged), NameOf(topology), refresh);
     }
+
+    /// <summary>The topology with the CA key host that its staged copy records, if it names none itself.</summary>
+    public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
+        => topology.CaKeyHost is null && staged is not null
+            && (staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey))
+                ? topology with { CaKeyHost = staged.CaKeyHost }
+                : topology;
 
     /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: as with <see cref="Resolve"/>.</exception>
     public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);

@@ -15,6 +15,7 @@ internal static class TopologyChanges
         return file with
         {
             ClusterId = desired.ClusterId ?? file.ClusterId,
+            CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
             // A file without a token leaves the token to the staging folder.
             InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
@@ -46,6 +47,7 @@ internal static class TopologyChanges
     public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
     {
         ClusterId = refreshed.ClusterId,
+        CaKeyHost = refreshed.CaKeyHost,
         InitialClusterToken = refreshed.InitialClusterToken,
         IsTokenGenerated = refreshed.IsTokenGenerated,
         ImageRepository = refreshed.ImageRepository,
