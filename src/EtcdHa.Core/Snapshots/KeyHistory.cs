@@ -16,6 +16,9 @@ internal sealed class KeyHistory
     // By the number of the entry: its key was deleted, or written again.
     private readonly BitArray _outdated;
 
+    // A restore with --bump-revision writes an entry with an empty key. etcd indexes and compacts that entry, but no client sees it.
+    private bool _hasEmptyKey;
+
     /// <param name="snapshot">The file; it can seek.</param>
     /// <param name="entries">How many entries it has; they may be fewer.</param>
     /// <exception cref="SnapshotDamageException">It is damaged.</exception>
@@ -52,7 +55,7 @@ internal sealed class KeyHistory
         {
             // What a compaction takes away is left out, whether it is gone already or not. Without any key it takes nothing away.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
-            bool isCompacted = (revision <= compactRevision && _outdated[number] && Keys > 0)
+            bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
             if (revision <= _revision && !isCompacted)
             {
@@ -84,13 +87,14 @@ internal sealed class KeyHistory
             if (hashes[slot] == hash && newest[slot] >= 0)
             {
                 _outdated[newest[slot]] = true;
-                Keys--;
+                Keys -= entry.Key.IsEmpty ? 0 : 1;
             }
 
             hashes[slot] = hash;
             newest[slot] = entry.IsDeletion ? -1 : number;
             _outdated[number] = entry.IsDeletion;
-            Keys += entry.IsDeletion ? 0 : 1;
+            Keys += entry.IsDeletion || entry.Key.IsEmpty ? 0 : 1;
+            _hasEmptyKey |= entry.Key.IsEmpty;
         });
     }
 

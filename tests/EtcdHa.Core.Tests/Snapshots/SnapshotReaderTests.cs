@@ -42,6 +42,13 @@ public sealed class SnapshotReaderTests
         Assert.Equal(member.GetProperty("compact_revision").GetInt64(), read.CompactRevision);
     }
 
+    [Fact]
+    public void K2_The_entries_that_raised_the_revision_of_a_restored_cluster_are_not_keys()
+    {
+        EtcdSnapshot read = Read(File.ReadAllBytes(Golden.PathOf("snapshots/restored.db")));
+        Assert.Equal((1, 3405318797u), (read.Keys, read.DataHash));
+    }
+
     // 3.4's member was asked for its newest revision, which the snapshot has not.
     [Theory, InlineData("3.5.16"), InlineData("3.5.30"), InlineData("3.6.14"), InlineData("3.7.0")]
     public void Has_the_members_own_hash_when_they_have_compacted_more(string version)
