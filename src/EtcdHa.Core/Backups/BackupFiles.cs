@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using EtcdHa.Core.Snapshots;
@@ -74,7 +75,7 @@ internal sealed class BackupFiles(string snapshotPath)
     public static void Describe(string folder, EtcdBackup backup, string? authority, IReadOnlyDictionary<string, string> manifests)
     {
         var files = new StagingFiles(folder);
-        files.WriteText(RecordIn(folder), JsonSerializer.Serialize(backup with { Topology = null }, Json) + "\n");
+        WriteRecord(folder, backup);
         files.WriteText(TopologyIn(folder), TopologyFile.Write(backup.Topology!));
         if (authority is not null)
         {
@@ -115,14 +116,25 @@ internal sealed class BackupFiles(string snapshotPath)
         };
     }
 
-    /// <summary>Whether a backup's data is still what etcd wrote. That of an encrypted one cannot be read, only
-    /// its size.</summary>
+    /// <summary>Records the hash of the encrypted file, so that it can be verified without a key. Does nothing for a snapshot that is not
+    /// part of a backup.</summary>
+    /// <exception cref="EtcdStagingException">The record cannot be written.</exception>
+    public void RecordEncrypted()
+    {
+        if (ReadRecord() is { } backup && File.Exists(EncryptedPath))
+        {
+            WriteRecord(Folder, backup with { EncryptedSha256 = Guard(EncryptedPath, Sha256Of) });
+        }
+    }
+
+    /// <summary>Whether a backup's data is still what etcd wrote. An encrypted backup must have its recorded hash; without a recorded hash
+    /// it cannot be verified.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static bool IsWhole(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
     {
         if (backup.IsEncrypted)
         {
-            return CanHold(new FileInfo(path).Length, backup);
+            return backup.EncryptedSha256 is { } recorded && recorded == Sha256Of(path);
         }
 
         using FileStream file = File.OpenRead(path);
@@ -143,6 +155,15 @@ internal sealed class BackupFiles(string snapshotPath)
     /// <summary>Deletes what an interrupted backup left.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static void Delete(string leftover) => Guard(leftover, DeleteFolder);
+
+    private static void WriteRecord(string folder, EtcdBackup backup)
+        => new StagingFiles(folder).WriteText(RecordIn(folder), JsonSerializer.Serialize(backup with { Topology = null }, Json) + "\n");
+
+    private static string Sha256Of(string path)
+    {
+        using FileStream file = File.OpenRead(path);
+        return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
+    }
 
     // CMS is always longer than its content.
     private static bool CanHold(long encryptedLength, EtcdBackup backup) => encryptedLength > backup.Length;

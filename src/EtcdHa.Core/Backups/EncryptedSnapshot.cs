@@ -23,7 +23,7 @@ internal static class EncryptedSnapshot
     /// <param name="progress">Told the bytes that were read.</param>
     /// <exception cref="EtcdCertificateException"><c>RecipientUnusable</c>: no certificate, or none with an RSA key.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
-    public static Task EncryptAsync(
+    public static async Task EncryptAsync(
         string path, string target, IEnumerable<string> certificatePaths, Action<long> progress, CancellationToken cancellationToken)
     {
         var generator = new CmsEnvelopedDataStreamGenerator();
@@ -34,7 +34,7 @@ internal static class EncryptedSnapshot
         }
 
         RequireWhole(path, path, cancellationToken);
-        return SnapshotFile.WriteAsync(
+        await SnapshotFile.WriteAsync(
             target,
             async file =>
             {
@@ -43,6 +43,11 @@ internal static class EncryptedSnapshot
                 await CopyAsync(plain, encrypted, progress, cancellationToken);
             },
             _ => Task.CompletedTask);
+        var backup = new BackupFiles(path);
+        if (target == backup.EncryptedPath)
+        {
+            backup.RecordEncrypted();
+        }
     }
 
     /// <summary>Decrypts a snapshot, whole or not at all: the format does not tell whether it was damaged, the snapshot does.</summary>

@@ -50,6 +50,10 @@ public sealed record EtcdBackup
     /// <summary>True when only the encrypted snapshot is there.</summary>
     public bool IsEncrypted => Path.EndsWith(EncryptedExtension, StringComparison.Ordinal);
 
+    /// <summary>SHA-256 of the encrypted file in lower-case hex, recorded by <c>Protect-EtcdSnapshot</c>; null when none was
+    /// recorded.</summary>
+    public string? EncryptedSha256 { get; init; }
+
     /// <summary>Whether -CopyCommand took it elsewhere; null when there was none.</summary>
     public bool? IsCopied { get; init; }
 

@@ -6,7 +6,8 @@ namespace EtcdHa.Commands;
 /// <summary>Encrypts a snapshot to certificates, so that only who has the private key of one can read it.</summary>
 /// <remarks>
 /// <para>The encrypted file lies beside the snapshot and has .cms behind its name; the snapshot stays as it is. Delete it where the
-/// encrypted one is to be the only one. A snapshot that is damaged is refused.</para>
+/// encrypted one is to be the only one. A snapshot that is damaged is refused. The SHA-256 of an encrypted backup is recorded in its
+/// backup.json, so that Remove-EtcdSnapshot can verify it without a key.</para>
 /// <para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot opens it, whatever its size; so does openssl cms -decrypt
 /// -binary -inform DER, which takes minutes and three times the memory where a snapshot has a gigabyte.</para>
 /// <para>Anyone can encrypt to a certificate: that a file opens does not prove who wrote it.</para>

@@ -10,6 +10,8 @@ namespace EtcdHa.Commands;
 /// <para>A backup stays when any of the parameters keeps it. Each cluster's backups are counted by themselves, by the cluster's ID: a
 /// cluster that was restored has another one. The newest backup of each always stays, and so does the newest verified one; that is read
 /// again before anything is removed, and where it is damaged, the next one stays instead.</para>
+/// <para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. One without a recorded hash does not count
+/// as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</para>
 /// <para>Only what Backup-EtcdCluster wrote is removed, with the folder beside it, and what an interrupted one left a day ago or
 /// earlier.</para>
 /// </remarks>
@@ -74,7 +76,7 @@ public sealed class RemoveEtcdSnapshotCommand : AsyncCmdlet
         {
             var retention = new BackupRetention(KeepLast, KeepHourly, KeepDaily, KeepWeekly);
             IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_folder);
-            foreach (EtcdBackup backup in retention.Outdated(backups, b => BackupFiles.IsWhole(b, cancellationToken)))
+            foreach (EtcdBackup backup in retention.Outdated(backups, Verify))
             {
                 if (await pipeline.ShouldProcessAsync($"{backup.Path} ({backup.Time:u}, {backup.Cluster})", "Remove the backup"))
                 {
@@ -93,6 +95,18 @@ public sealed class RemoveEtcdSnapshotCommand : AsyncCmdlet
                 {
                     BackupFiles.Delete(leftover);
                 }
+            }
+
+            bool Verify(EtcdBackup backup)
+            {
+                bool isValid = BackupFiles.IsWhole(backup, cancellationToken);
+                if (!isValid)
+                {
+                    string why = backup is { IsEncrypted: true, EncryptedSha256: null } ? "has no recorded hash" : "is damaged";
+                    pipeline.WriteWarning($"{backup.Path} {why}, so it does not count as a verified backup.");
+                }
+
+                return isValid;
             }
         });
 }

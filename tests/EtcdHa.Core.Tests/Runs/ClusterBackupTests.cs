@@ -134,6 +134,41 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task D14_An_encrypted_backup_is_relied_on_only_while_it_has_its_recorded_hash()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal(0, TestHost.Run(
+            "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=ops", "-keyout", _files["ops.key"], "-out", _files["ops.crt"]));
+        for (int i = 0; i < 2; i++)
+        {
+            string path = (await TakeAsync(cluster, Health(), _files.Path)).Path;
+            await EncryptedSnapshot.EncryptAsync(path, path + EtcdBackup.EncryptedExtension, [_files["ops.crt"]], _ => { }, token);
+            File.Delete(path);
+        }
+
+        IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_files.Path);
+        IEnumerable<string> Outdated() => new BackupRetention(1, 0, 0, 0)
+            .Outdated(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsWhole(b, token)).Select(b => b.Path);
+        Assert.Equal([backups[1].Path], Outdated());
+
+        using (FileStream newest = File.OpenWrite(backups[0].Path))
+        {
+            newest.Write(new byte[2000]);
+        }
+
+        Assert.Empty(Outdated());
+
+        // Backups that were encrypted by an older version of the module have no recorded hash.
+        foreach (string record in Directory.GetFiles(_files.Path, "backup.json", SearchOption.AllDirectories))
+        {
+            File.WriteAllText(record, File.ReadAllText(record).Replace("encryptedSha256", "unknown", StringComparison.Ordinal));
+        }
+
+        Assert.Empty(Outdated());
+    }
+
+    [Fact]
     public async Task An_encrypted_backup_shorter_than_its_data_is_not_whole()
     {
         await using TestCluster cluster = await StartAsync();
@@ -144,7 +179,7 @@ public sealed class ClusterBackupTests : IDisposable
         {
             File.WriteAllBytes(encrypted, new byte[length]);
             EtcdBackup found = Assert.Single(BackupFiles.FindIn(_files.Path));
-            Assert.Equal((isWhole, isWhole), (found.IsVerified, BackupFiles.IsWhole(found, TestContext.Current.CancellationToken)));
+            Assert.Equal((isWhole, false), (found.IsVerified, BackupFiles.IsWhole(found, TestContext.Current.CancellationToken)));
         }
     }
 
