@@ -18,6 +18,7 @@ internal static class StagingContent
             StagingPath = folder.Path,
             HasCaKey = folder.Files.Exists(folder.AuthorityKeyPath),
             HasMemberKeys = leaves.Any(leaf => folder.Files.Exists(folder.KeyPath(leaf.Member, leaf.Name))),
+            Snapshots = folder.Snapshots.List(),
             NotAfter = leaves.Select(leaf => EndOf(folder.CertificatePath(leaf.Member, leaf.Name))).Min(),
             CaNotAfter = EndOf(folder.AuthorityCertificatePath),
         };

@@ -6,8 +6,11 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Reads and writes below one folder that holds private keys. No symbolic link is followed: a link could lead a key to where
 /// others read it, or a write to a file that is not ours. Every file has its mode from the start and appears whole, by a rename. It is not
 /// synced: after a power cut a file may be empty, which the next run reports.</summary>
-internal sealed class StagingFiles(string root)
+/// <param name="root">The folder.</param>
+/// <param name="isIgnoredByGit">True: the folder gets a .gitignore before any file is written.</param>
+internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 {
+    private const string GitIgnore = "# Written by EtcdHa. This folder holds private keys and snapshots.\n*\n";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Readable = Private | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode PrivateFolder = Private | UnixFileMode.UserExecute;
@@ -16,6 +19,26 @@ internal sealed class StagingFiles(string root)
     /// <summary>What others may do with a file that is open here. A journal is read while a run writes it: Windows lets those only who
     /// allow the writing, too.</summary>
     public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+
+    // Members are staged in parallel.
+    private static readonly object GitIgnoreLock = new();
+
+    private string GitIgnorePath => Path.Combine(root, ".gitignore");
+
+    /// <summary>Writes the .gitignore, unless the folder has one.</summary>
+    public void WriteGitIgnore()
+    {
+        lock (GitIgnoreLock)
+        {
+            if (!Path.Exists(GitIgnorePath))
+            {
+                WriteWhole(GitIgnorePath, Encoding.UTF8.GetBytes(GitIgnore), secret: false, overwrite: true);
+            }
+        }
+    }
+
+    /// <summary>Deletes the .gitignore if EtcdHa wrote it; returns what was deleted.</summary>
+    public IReadOnlyList<string> DeleteGitIgnore() => ReadText(GitIgnorePath) == GitIgnore ? Delete(GitIgnorePath) : [];
 
     /// <summary>A file's bytes; null when there is none.</summary>
     public byte[]? Read(string path) => Guard(path, () =>
@@ -60,6 +83,11 @@ internal sealed class StagingFiles(string root)
         if (existing is not null && !replace)
         {
             throw new EtcdStagingException("StagingFileAppeared", path);
+        }
+
+        if (isIgnoredByGit)
+        {
+            WriteGitIgnore();
         }
 
         WriteWhole(path, content, secret, replace);

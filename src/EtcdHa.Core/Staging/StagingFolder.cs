@@ -27,7 +27,7 @@ internal sealed class StagingFolder
         }
 
         Path = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path));
-        Files = new StagingFiles(Path);
+        Files = new StagingFiles(Path, isIgnoredByGit: true);
     }
 
     /// <summary>Where <see cref="NewKey"/> takes keys from; null: it makes them.</summary>
@@ -36,6 +36,7 @@ internal sealed class StagingFolder
     public string Path { get; }
     public StagingFiles Files { get; }
     public StagedAuthority Authority => new(this);
+    public SafetySnapshots Snapshots => new(this);
     public string AuthorityCertificatePath => AuthorityPath(KubeadmCertificates.AuthorityName, ".crt");
     public string AuthorityKeyPath => AuthorityPath(KubeadmCertificates.AuthorityName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
@@ -144,7 +145,7 @@ internal sealed class StagingFolder
     }
 
     /// <summary>Deletes every private key with a name EtcdHa writes, in every member's folder; with what interrupted writes left.
-    /// Certificates and configurations stay.</summary>
+    /// Also deletes the safety snapshots. Certificates and configurations stay.</summary>
     /// <returns>The files that are gone, absolute.</returns>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: a run works with the folder.</exception>
     public IReadOnlyList<string> RemoveKeys(bool keepCaKey)
@@ -153,7 +154,7 @@ internal sealed class StagingFolder
         using StagingLock? held = TakeLock();
         IEnumerable<string> keys = Files.Folders(Path).SelectMany(folder =>
             CertificateFileNames().Where(n => n.EndsWith(".key", StringComparison.Ordinal)).Select(n => Join(folder, n)));
-        return [.. keys.Concat(keepCaKey ? [] : AuthorityPaths(".key")).SelectMany(Files.Delete)];
+        return [.. keys.Concat(keepCaKey ? [] : AuthorityPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
     }
 
     /// <summary>Deletes every file with a name and place EtcdHa writes, and the folders that are empty then. The folder keeps no list of
@@ -174,6 +175,8 @@ internal sealed class StagingFolder
             removed.AddRange(Files.Delete(TopologyPath));
             removed.AddRange(Files.Delete(DowngradePath));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
+            removed.AddRange(Snapshots.Remove());
+            removed.AddRange(Files.DeleteGitIgnore());
         }
 
         remaining.AddRange(Files.Entries(Path).Except(remaining.Select(TopFolderOf)));

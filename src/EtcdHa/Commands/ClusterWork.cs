@@ -217,7 +217,8 @@ internal sealed class ClusterWork(
         IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
         EtcdMember source = rows.Where(r => without.All(m => m.Name != r.Member!.Name))
             .MaxBy(r => (r.HasQuorum == true, r.IsLeader == true))!.Member!;
-        string path = Path.Combine(stagingPath, $"snapshot-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}.db");
+        SafetySnapshots snapshots = new StagingFolder(stagingPath).Snapshots;
+        string path = snapshots.Prepare(DateTimeOffset.UtcNow);
         Report(source, "Saving a snapshot");
         EtcdSnapshot saved = await SnapshotDownload.SaveAsync(health, topology, source, path, null, cancellationToken);
         if (saved.Findings is [{ } damage, ..])
@@ -227,6 +228,10 @@ internal sealed class ClusterWork(
         }
 
         pipeline.WriteVerbose($"{source}'s data is saved as {path}.");
+        foreach (string old in snapshots.Prune(path))
+        {
+            pipeline.WriteVerbose($"{old}: {EtcdChange.Removed}");
+        }
     }
 
     /// <summary>As <see cref="SaveAsync"/>, for a cmdlet that has -SkipSnapshot.</summary>

@@ -4,11 +4,13 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Removes the private keys that a staging folder holds, or everything EtcdHa wrote there.</summary>
+/// <summary>Removes the private keys and safety snapshots that a staging folder holds, or everything EtcdHa wrote there.</summary>
 /// <remarks>
 /// <para>By default the members' private keys and the CA's key go, and certificates and configurations stay, so that Test-EtcdMemberFiles
 /// can still compare. The CA's key cannot be made again: keep it (-KeepCaKey), or a copy on the first host or in a safe, if certificates
 /// are to be renewed later.</para>
+/// <para>The safety snapshots that repairs, upgrades and CA rotations saved are always removed, because they hold every secret of the
+/// cluster. To keep one, move it out of the folder first.</para>
 /// <para>-All removes the configurations, certificates and topology too. Files EtcdHa did not write stay.</para>
 /// </remarks>
 /// <example>
@@ -66,9 +68,9 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
-        string effect = All ? "Remove configurations, certificates and private keys"
-            : KeepCaKey ? "Remove the members' private keys"
-            : "Remove all private keys, with the CA's";
+        string effect = All ? "Remove configurations, certificates, private keys and safety snapshots"
+            : KeepCaKey ? "Remove the members' private keys and safety snapshots"
+            : "Remove all private keys, with the CA's, and safety snapshots";
         foreach ((string path, string given) in _folders)
         {
             this.Attempt(given, () =>

@@ -377,6 +377,7 @@
     <Column>Topology</Column>
     <Column>HasCaKey</Column>
     <Column>HasMemberKeys</Column>
+    <Column>SnapshotCount</Column>
     <Column As="Date">NotAfter</Column>
     <Column As="Date">CaNotAfter</Column>
     <Column>StagingPath</Column>

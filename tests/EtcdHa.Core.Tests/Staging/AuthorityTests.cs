@@ -146,7 +146,8 @@ public sealed class AuthorityTests : IDisposable
         Assert.Equal(1, runs.Count(r => r.IsCompletedSuccessfully && r.Result.Status == EtcdChange.Created));
         Assert.All(runs.Where(r => r.IsFaulted), r => Assert.IsAssignableFrom<EtcdHaException>(r.Exception!.InnerException));
         Assert.True(_staging.Authority.Read(Make.Now).HasKey);
-        Assert.Equal(2, Directory.GetFiles(_staging.Path, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }).Length);
+        // The certificate, the key and .gitignore.
+        Assert.Equal(3, Directory.GetFiles(_staging.Path, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }).Length);
     }
 
     [Fact]

@@ -94,6 +94,7 @@ public sealed class StagingFolderTests : IDisposable
         await Fill();
         Assert.Equal(
             [
+                ".gitignore",
                 "infra0/kubeadmcfg.yaml",
                 "infra0/pki/apiserver-etcd-client.crt", "infra0/pki/apiserver-etcd-client.key",
                 "infra0/pki/etcd/ca.crt",
@@ -115,7 +116,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.Equal(5, removed.Count);
         Assert.Equal(["pki/etcd/ca.key"], Files().Where(f => f.Contains(".key", StringComparison.Ordinal)));
         Assert.Equal([_staging.AuthorityKeyPath], _staging.RemoveKeys(keepCaKey: false));
-        Assert.Equal(7, Files().Count);
+        Assert.Equal(8, Files().Count);
         Assert.Empty(_staging.RemoveKeys(keepCaKey: false));
     }
 

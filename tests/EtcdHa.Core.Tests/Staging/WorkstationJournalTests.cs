@@ -48,7 +48,7 @@ public sealed class WorkstationJournalTests
             Assert.Null(StagingLock.TryTake(staging.Path));
         }
 
-        Assert.Equal([staging.TopologyPath, staging.Path], staging.Remove().Removed);
+        Assert.Equal([staging.TopologyPath, Path.Combine(staging.Path, ".gitignore"), staging.Path], staging.Remove().Removed);
     }
 
     // Windows refuses to open a file for reading that another handle may write to, unless the reader allows that, too.

@@ -1,0 +1,37 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace EtcdHa.Core.Staging;
+
+/// <summary>The snapshots that commands save into the staging folder before a risky change. They hold every secret of the
+/// cluster.</summary>
+internal sealed partial class SafetySnapshots(StagingFolder folder)
+{
+    /// <summary>How many stay. More than one, because a repeated upgrade must not delete the snapshot from before the upgrade.</summary>
+    public const int Kept = 3;
+
+    /// <summary>The complete snapshots, newest first.</summary>
+    public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
+
+    /// <summary>Makes sure that git ignores the folder, and returns the path for a new snapshot.</summary>
+    public string Prepare(DateTimeOffset now)
+    {
+        folder.Files.WriteGitIgnore();
+        return Path.Combine(folder.Path, string.Create(CultureInfo.InvariantCulture, $"snapshot-{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}.db"));
+    }
+
+    /// <summary>Deletes the oldest snapshots.</summary>
+    /// <param name="verified">The snapshot that was just saved and verified. It stays, whatever the clock said.</param>
+    /// <returns>The deleted files.</returns>
+    public IReadOnlyList<string> Prune(string verified)
+        => [.. List().Where(path => Path.GetFileName(path) != Path.GetFileName(verified)).Skip(Kept - 1).SelectMany(folder.Files.Delete)];
+
+    /// <summary>Deletes all snapshots, including interrupted downloads.</summary>
+    /// <returns>The deleted files.</returns>
+    public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
+
+    private IEnumerable<string> Files() => folder.Files.Entries(folder.Path).Where(path => Name().IsMatch(Path.GetFileName(path)));
+
+    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Name();
+}
