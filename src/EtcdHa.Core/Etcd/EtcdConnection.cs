@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.RegularExpressions;
 using Etcdserverpb;
 using Grpc.Net.Client;
@@ -14,8 +15,6 @@ internal sealed partial class EtcdConnection : IDisposable
 {
     // Answers here are small; the limit keeps a peer that is not etcd from filling memory.
     private const int MaxAnswerBytes = 1024 * 1024;
-
-    private static readonly byte[] VersionRequest = "GET /version HTTP/1.1\r\nHost: etcd\r\nConnection: close\r\n\r\n"u8.ToArray();
 
     private readonly SslStream _stream;
     private readonly GrpcChannel _channel;
@@ -121,7 +120,7 @@ internal sealed partial class EtcdConnection : IDisposable
             SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
             await using (stream)
             {
-                await stream.WriteAsync(VersionRequest, cancellation);
+                await stream.WriteAsync(Request("/version"), cancellation);
                 return await stream.ReadAsync(new byte[1], cancellation) > 0;
             }
         }
@@ -143,15 +142,26 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <summary>The version that the cluster works as, that of its oldest member: <c>3.5.0</c>. gRPC does not tell it.</summary>
     /// <returns>Null: it was not told.</returns>
     /// <exception cref="EtcdConnectionException">The member was not reached, not in time, or is not trusted.</exception>
-    public static async Task<string?> ClusterVersionAsync(
+    public static Task<string?> ClusterVersionAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+        => GetAsync(endpoint, credentials, "/version", ClusterVersion(), cancellation);
+
+    /// <summary>The arguments that the member was started with, from Go's expvar page; empty when the member does not report
+    /// them.</summary>
+    /// <exception cref="EtcdConnectionException">The member was not reached, not in time, or is not trusted.</exception>
+    public static async Task<IReadOnlyList<string>> ArgumentsAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+        => (await GetAsync(endpoint, credentials, "/debug/vars", CommandLine(), cancellation))?.Split("\",\"") ?? [];
+
+    private static async Task<string?> GetAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex wanted, CancellationToken cancellation)
     {
         SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
         using var reader = new StreamReader(stream);
         try
         {
-            await stream.WriteAsync(VersionRequest, cancellation);
-            Match told = ClusterVersion().Match(await reader.ReadToEndAsync(cancellation));
+            await stream.WriteAsync(Request(path), cancellation);
+            Match told = wanted.Match(await reader.ReadToEndAsync(cancellation));
             return told.Success ? told.Groups[1].Value : null;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
@@ -160,8 +170,14 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
+    // HTTP/1.0, so that a long answer does not come in chunks.
+    private static byte[] Request(string path) => Encoding.ASCII.GetBytes($"GET {path} HTTP/1.0\r\nHost: etcd\r\n\r\n");
+
     [GeneratedRegex("\"etcdcluster\":\"([0-9.]+)\"", RegexOptions.CultureInvariant)]
     private static partial Regex ClusterVersion();
+
+    [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
+    private static partial Regex CommandLine();
 
     private static async Task<SslStream> SecureAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, CancellationToken cancellation)

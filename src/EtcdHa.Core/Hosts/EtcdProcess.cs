@@ -17,20 +17,40 @@ internal sealed record EtcdProcess(
     private const char ArgumentSeparator = '\x1f';
     private const char PartSeparator = '\x1e';
 
-    // Without pgrep and ss, which a minimal host may lack, and with few programs: starting them takes most of the time. A process that ends
-    // meanwhile is passed over. Of configuration files only the settings that say whose an etcd is, and its quota, leave the host.
-    private const string Function = PosixShell.Newline + HostProcesses.UidFunction + """
-        configured() {
-            variables='NAME|DATA_DIR|WAL_DIR|CONFIG_FILE|LISTEN_PEER_URLS|LISTEN_CLIENT_URLS|INITIAL_ADVERTISE_PEER_URLS|INITIAL_CLUSTER'
-            variables="$variables|QUOTA_BACKEND_BYTES"
+    /// <summary><c>config_of FILE</c> prints the settings of a configuration file that may leave the host. <c>same_file A B</c> uses
+    /// <c>-ef</c>, which POSIX has only since 2024 but dash, bash and BusyBox have always had.</summary>
+    public const string FileFunctions = """
+        # shellcheck disable=SC3013
+        same_file() { [ "$1" -ef "$2" ]; }
+        config_of() {
             settings='name|data-dir|wal-dir|listen-peer-urls|listen-client-urls|initial-advertise-peer-urls|initial-cluster'
             settings="$settings|quota-backend-bytes"
+            {
+                grep -E "^[\"' ]*($settings)[\"']* *:" "$1" || :
+                sed -n "s/^[^#]*force-new-cluster[\"']* *:[\"' ]*\([A-Za-z0-9]*\).*/force-new-cluster: \1/p" "$1" || :
+            } 2>/dev/null | tr '\n' '\037'
+        }
+
+        """;
+
+    // Without pgrep and ss, which a minimal host may lack, and with few programs: starting them takes most of the time. A process that ends
+    // meanwhile is passed over. Of configuration files only the settings that say whose an etcd is, and its quota, leave the host.
+    private const string Function = PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + """
+        configured() {
+            variables='NAME|DATA_DIR|WAL_DIR|CONFIG_FILE|LISTEN_PEER_URLS|LISTEN_CLIENT_URLS|INITIAL_ADVERTISE_PEER_URLS|INITIAL_CLUSTER'
+            variables="$variables|QUOTA_BACKEND_BYTES|FORCE_NEW_CLUSTER"
             environment=$({ tr '\000\n' '\n ' < "$process/environ"; } 2>/dev/null |
                 grep -E "^ETCD_($variables)=" | tr '\n' '\037') || environment=
             file=$(printf '%s\n' "$arguments$environment" | tr '\037' '\n' |
                 sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{' -e n -e p -e '}' -e 's/^ETCD_CONFIG_FILE=//p' | head -n 1)
             case $file in '') return 0 ;; /*) file=$process/root$file ;; *) file=$process/cwd/$file ;; esac
-            config=$(grep -E "^[\"' ]*($settings)[\"']* *:" "$file" 2>/dev/null | tr '\n' '\037') || config=
+            config=$(config_of "$file")
+        }
+        other_data() {
+            folder=$(ls -l "$process/fd/" 2>/dev/null | sed -n 's,.* -> \(/.*/member\)/snap/db$,\1,p' | head -n 1)
+            if [ -n "$folder" ] && [ -d "$process/root$folder" ] && ! same_file "$process/root$folder" "$data/member"; then
+                holds=other
+            fi
         }
         surroundings() {
             wanted=$(stat -L -c %i:%d -- "$1/member/snap/db" 2>/dev/null) || wanted=none
@@ -54,7 +74,7 @@ internal sealed record EtcdProcess(
                 environment= config=
                 if grep -qE 'ETCD_|-config-file' "$process/environ" "$process/cmdline" 2>/dev/null; then configured; fi
                 open=$newline$(stat -L -c %F:%i:%d -- "$process/fd/"* 2>/dev/null) || :
-                case $open$newline in *":$wanted$newline"*) holds=yes ;; *) holds= ;; esac
+                case $open$newline in *":$wanted$newline"*) holds=yes ;; *) holds=; other_data ;; esac
                 ports=
                 for socket in $sockets; do
                     case $open in *"${newline}socket:${socket#*:}:"*) ports="$ports ${socket%:*}" ;; esac
@@ -69,6 +89,9 @@ internal sealed record EtcdProcess(
         }
 
         """;
+
+    /// <summary>True when it has a database open that is not in the topology's data directory.</summary>
+    public bool HoldsOtherData { get; init; }
 
     /// <summary>Is answered when the host sees some etcd, within two seconds in any case. It proves nothing.</summary>
     public static HostQuery Appearance { get; } = new(PosixShell.Uptime + """
@@ -89,8 +112,9 @@ internal sealed record EtcdProcess(
         => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];
 
     /// <summary>True for the etcd that has a member's data or its ports, whatever it is called: a changed manifest would end it.</summary>
-    public bool IsOf(EtcdTopology topology, EtcdMember member) => HoldsData || Settings["data-dir"] == topology.DataDirectory
-        || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
+    public bool IsOf(EtcdTopology topology, EtcdMember member)
+        => HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory)
+            || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
 
     /// <summary>True for the same process, not only the same number.</summary>
     public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);
@@ -115,8 +139,11 @@ internal sealed record EtcdProcess(
         IEnumerable<int> ports = fields[4].Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(p => int.Parse(p, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
         EtcdCommandLine settings = EtcdCommandLine.Read(words, Words(environment), Words(config));
-        return new EtcdProcess(id, startedAt, fields[2], fields[3].Length > 0, [.. ports.Distinct()], words, settings);
+        return new EtcdProcess(id, startedAt, fields[2], fields[3] == "yes", [.. ports.Distinct()], words, settings)
+        {
+            HoldsOtherData = fields[3] == "other",
+        };
     }
 
-    private static string[] Words(string text) => text.Split(ArgumentSeparator, StringSplitOptions.RemoveEmptyEntries);
+    internal static string[] Words(string text) => text.Split(ArgumentSeparator, StringSplitOptions.RemoveEmptyEntries);
 }

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Hosts;
 
 /// <summary>A host on which some cluster's member runs, looked at before there is a topology.</summary>
 /// <param name="Manifest">The text of its manifest.</param>
-/// <param name="Settings">What its etcd runs with, or would.</param>
+/// <param name="Settings">What its etcd runs with, or would. Paths are host paths.</param>
 /// <param name="KubeadmConfig">The kubeadm configuration in the SSH user's home; null: none.</param>
 /// <param name="KubeletVersion">What <c>kubelet --version</c> says; null: nothing.</param>
 internal sealed record FoundHost(
@@ -26,6 +26,9 @@ internal sealed record FoundHost(
             printf 'unit|%s|%s\n' "${process#/proc/}" \
                 "$(sed -n 's,^.*/\([^/]*\.service\)$,\1,p' "$process/cgroup" 2>/dev/null | head -n 1)"
         done
+        if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ] && [ -e /etc/kubernetes/kubelet.conf ]; then
+            echo 'control-plane|/etc/kubernetes/kubelet.conf'
+        fi
         sed -n "s/^ *- *[\"']*--etcd-servers=\([^\"' ]*\).*/etcd-servers|\1/p" \
             /etc/kubernetes/manifests/kube-apiserver.yaml 2>/dev/null || :
 
@@ -43,6 +46,9 @@ internal sealed record FoundHost(
 
     /// <summary>The additional settings in its KubeletConfiguration at the default path, as JSON; null: none.</summary>
     public string? KubeletSetting { get; init; }
+
+    /// <summary>True when the member has <c>--force-new-cluster</c>.</summary>
+    public bool ForcesNewCluster { get; init; }
 
     /// <summary>The member's certificates and keys, where its etcd was told they are.</summary>
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
@@ -77,18 +83,22 @@ internal sealed record FoundHost(
                 : Refused("EtcdNotFound", MemberSteps.ManifestPath);
         }
 
-        if (answer.Value("etcd-servers") is { } servers && servers.Split(',').All(IsLoopback))
+        string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
+            ? "--etcd-servers=" + servers
+            : answer.Of(KubeletFacts.Query).Kubeconfig ?? answer.Value("control-plane");
+        if (evidence is not null)
         {
-            throw Refused("EtcdStacked", servers);
+            throw Refused("EtcdStacked", evidence);
         }
 
-        EtcdCommandLine told = EtcdCommandLine.Read(ManifestDifference.CommandOf(manifest) ?? [], [], []);
-        EtcdProcess own = running.FirstOrDefault(p => p.Settings["name"] == told["name"])
+        FoundPod? pod = FoundPod.Read(manifest);
+        EtcdProcess own = running.FirstOrDefault(p => p.Settings["name"] == pod?.Settings([])["name"])
             ?? (running is [{ } any, ..] ? any : throw Refused("EtcdNotFound", MemberSteps.ManifestPath));
         return new(
-            session.HostName, manifest, own.Settings, answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
-            answer.Of(KubeletFacts.Query).Version)
+            session.HostName, manifest, pod is null ? own.Settings : own.Settings.OnHost(pod.Volumes),
+            answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
         {
+            ForcesNewCluster = pod?.ForcesNewCluster == true || own.Settings.ForcesNewCluster,
             KubeletSetting = answer.Of(texts).TryGetValue(KubeletOptions.DefaultConfigPath, out string? kubelet)
                 ? KubeletFields.SettingsIn(kubelet) : null,
         };

@@ -166,6 +166,21 @@ internal sealed class HealthProbe(
         }
     }
 
+    /// <summary>The arguments that a member was started with; empty when it does not report them in time.</summary>
+    public async Task<IReadOnlyList<string>> ArgumentsAsync(
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+    {
+        try
+        {
+            return await CallAsync(
+                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, patience), patience);
+        }
+        catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
     public Task SaveSnapshotAsync(

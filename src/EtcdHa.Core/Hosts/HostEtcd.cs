@@ -1,7 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Hosts.DataDirectory;
 using EtcdHa.Core.Planning;
-using EtcdHa.Core.Remote;
 using EtcdHa.Core.StaticPods;
 
 namespace EtcdHa.Core.Hosts;
@@ -39,16 +38,35 @@ internal sealed record HostEtcd(
     /// <summary>Without a process, a manifest and data there is no member, and none can come back.</summary>
     public bool IsNone => !MayRun && Data.Owner == EtcdDataOwner.None;
 
-    /// <summary>What the member runs with, or did when it last ran; null when it has never run here.</summary>
-    public EtcdCommandLine? Settings => Own.Count > 0 ? Own[0].Settings
-        : (Manifest ?? Stopped) is { } manifest && ManifestDifference.CommandOf(manifest) is { } command
-            ? EtcdCommandLine.Read(command.Select(RemoteText.Visible), [], [])
-        : null;
+    /// <summary>What the volumes of the manifest contain.</summary>
+    public ManifestVolumes Volumes { get; init; } = ManifestVolumes.None;
+
+    /// <summary>The file system for the member's data that is not mounted; null when none is missing.</summary>
+    public MissingMount? MissingMount { get; init; }
+
+    /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
+    public string? Kubeconfig { get; init; }
+
+    /// <summary>What the member runs with, or did when it last ran; null when it has never run here. Paths are host paths.</summary>
+    public EtcdCommandLine? Settings => Own is not [{ } etcd, ..] ? NextStart
+        : Pod is { } pod ? etcd.Settings.OnHost(pod.Volumes)
+        : etcd.Settings;
+
+    /// <summary>What the manifest starts etcd with; null when there is no valid manifest. Paths are host paths.</summary>
+    public EtcdCommandLine? NextStart => Pod is { } pod ? pod.Settings(Volumes.ConfigLines[pod.ConfigFile ?? ""]) : null;
+
+    /// <summary>True when the next start has <c>--force-new-cluster</c>. If the manifest hides etcd's settings, for example in a script,
+    /// the running etcd is the best evidence.</summary>
+    public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
+        && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));
+
+    private FoundPod? Pod => (Manifest ?? Stopped) is { } manifest ? FoundPod.Read(manifest) : null;
 
     public static HostQuery<HostEtcd> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
+        HostQuery<ManifestVolumes> volumes = ManifestVolumes.Query(topology);
         return new("", answer => new(
             answer.Of(processes),
             [.. answer.Of(processes).Where(p => p.IsOf(topology, member))],
@@ -58,10 +76,13 @@ internal sealed record HostEtcd(
         {
             Stopped = answer.Of(StoppedQuery),
             DataIds = answer.Of(data).Metadata,
+            Volumes = answer.Of(volumes),
+            MissingMount = answer.Of(data).MissingMount,
+            Kubeconfig = answer.Of(KubernetesNode.KubeconfigQuery),
         })
         {
             Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")],
-            Needs = [ManifestQuery, processes, data],
+            Needs = [ManifestQuery, processes, data, volumes, KubernetesNode.KubeconfigQuery],
         };
     }
 

@@ -17,6 +17,9 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<FoundRuntime>
     /// <summary><c>v1</c> or <c>v2</c>; null when it did not tell.</summary>
     public string? CgroupVersion { get; init; }
 
+    /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
+    public string? Kubeconfig { get; init; }
+
     /// <summary><c>answer PROGRAM …</c> runs a program that may hang: then it is as good as one that does not tell.</summary>
     public const string AnswerFunction = """
         answer() {
@@ -125,5 +128,9 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<FoundRuntime>
             Program = answer.Value("kubelet-program"),
             HostName = answer.Value("host-name"),
             CgroupVersion = answer.Value("cgroup"),
-        });
+            Kubeconfig = answer.Of(KubernetesNode.KubeconfigQuery),
+        })
+    {
+        Needs = [KubernetesNode.KubeconfigQuery],
+    };
 }

@@ -97,6 +97,11 @@ internal static class KubeletInstaller
                 throw new EtcdHostException(id, site.HostName) { Subject = site.Member };
             }
 
+            if (KubernetesNode.Refusal(site.HostName, site.Member, facts.Kubeconfig) is { } refusal)
+            {
+                throw refusal;
+            }
+
             if (KubeletDemands.Unmet(site, options, facts).Select(unmet => unmet.Error).FirstOrDefault() is { } error)
             {
                 throw error;

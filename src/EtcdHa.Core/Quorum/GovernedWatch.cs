@@ -13,7 +13,7 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
 {
     private readonly HostQuery<HostEtcd> _etcd = HostEtcd.Query(site.Topology, site.Member);
     private Passage? _passage;
-    private bool _hasNoEtcd;
+    private HostEtcd? _seen;
 
     /// <summary>True if a manifest was placed for a member that did not run and has data.</summary>
     public bool HasStartedOnData { get; private set; }
@@ -21,11 +21,18 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
     public IEnumerable<HostQuery> Queries => [_etcd];
 
     // A host that may have an etcd is asked just before the change.
-    public void Saw(HostAnswer answer) => _hasNoEtcd = answer.Of(_etcd).IsNone;
+    public void Saw(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        if (!_hasNoEtcd && changes.Where(Disturbs).MaxBy(c => c.Step.Effect) is { } change)
+        // A kubelet that starts also starts the manifest that it finds.
+        if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
+            && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
+        {
+            Require(NextStartRule.Refusal);
+        }
+
+        if (_seen?.IsNone != true && changes.Where(Disturbs).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.AskAsync(_etcd, cancellationToken);
             HasStartedOnData |= change.Step.Effect == StepEffect.RestartsEtcd
@@ -37,6 +44,11 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
                     : await governor.EnterAsync(new Passage(site.Member, host, change), cancellationToken);
                 await governor.CheckV2StoreAsync(_passage, cancellationToken);
             }
+        }
+
+        if (_passage is null && changes.Any(c => c.Step is MoveAsideStep or { Effect: StepEffect.RestartsEtcd }))
+        {
+            Require(NextStartRule.WithNewManifest);
         }
 
         await (inner?.StartingAsync(changes, cancellationToken) ?? Task.CompletedTask);
@@ -51,6 +63,14 @@ internal sealed class GovernedWatch(Governor? governor, HostSession session, Mem
         }
 
         await (inner?.EndedAsync(changes, cancellationToken) ?? Task.CompletedTask);
+    }
+
+    private void Require(NextStartRule.Check check)
+    {
+        if (_seen is not null && check(site.HostName, site.Topology, site.Member, _seen) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
     // The kubelet restarts a pod for other bytes of its manifest, not for another owner or mode; and only another CA is another authority.

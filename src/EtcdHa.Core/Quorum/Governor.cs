@@ -42,6 +42,8 @@ internal sealed record GovernorSettings
 internal sealed class Governor(
     EtcdTopology topology, ClusterHosts hosts, IClusterHealth health, GovernorSettings settings, OperationLog log, TimeProvider clock)
 {
+    private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
+
     private readonly ClusterWatch _watch = new(topology, health, hosts, clock);
     private readonly HealthReasons _reasons = new(hosts);
     private ClusterView? _lost;
@@ -51,6 +53,20 @@ internal sealed class Governor(
 
     public async Task<HostEtcd> SeeAsync(EtcdMember member, CancellationToken cancellationToken)
         => await (await hosts.OpenAsync(member, cancellationToken)).AskAsync(HostEtcd.Query(topology, member), cancellationToken);
+
+    /// <summary>Refuses when a check of <see cref="NextStartRule"/> fails for one of the members. Skips hosts that cannot be
+    /// reached.</summary>
+    /// <exception cref="EtcdHostException">The refusal; nothing was changed.</exception>
+    public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
+    {
+        EtcdHostException?[] refusals = await Task.WhenAll(members.Select(async member =>
+            await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken) is { } host
+                ? check(hosts.NameOf(member), topology, member, host) : null));
+        if (Array.Find(refusals, r => r is not null) is { } refusal)
+        {
+            throw refusal;
+        }
+    }
 
     /// <summary>Takes the locks of all hosts that can be reached. Two runs that each hold a majority have one in common: so a host that
     /// cannot be reached keeps nobody from working, and no two work at the same time.</summary>
@@ -221,11 +237,16 @@ internal sealed class Governor(
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: it may not; nothing was touched.</exception>
     /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: it would not be let in again; nothing was
     /// touched.</exception>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityInUse</c>, and those of <see cref="RestartRule"/>; nothing was
-    /// touched.</exception>
+    /// <exception cref="EtcdHostException"><c>HostAuthorityInUse</c>, and those of <see cref="RestartRule"/> and
+    /// <see cref="NextStartRule"/>; nothing was touched.</exception>
     public async Task<Passage> EnterAsync(Passage asked, CancellationToken cancellationToken)
     {
         EtcdMember member = asked.Member;
+        if (asked.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, asked.Before) is { } danger)
+        {
+            throw danger;
+        }
+
         if (_lost is not null && await ServesAgainAsync(member, cancellationToken))
         {
             throw new DisturbanceDeferredException();
@@ -251,9 +272,10 @@ internal sealed class Governor(
 
         string? manifest = asked.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
             ? Encoding.UTF8.GetString(file.Content.Span) : null;
-        return manifest is not null && RestartRule.Refusal(hosts.NameOf(member), member, manifest, asked.Before, view) is { } refusal
-            ? throw refusal
-            : asked with { View = view, Reason = reason };
+        EtcdHostException? refusal = manifest is null ? null
+            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, asked.Before, view)
+                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, asked.Before);
+        return refusal is null ? asked with { View = view, Reason = reason } : throw refusal;
     }
 
     /// <summary>Looks, on the way to etcd 3.6, whether that will start with the member's data. For that the member is stopped, and started
@@ -278,7 +300,13 @@ internal sealed class Governor(
             return;
         }
 
+        // A failed check starts the member with its old manifest.
         EtcdMember member = passage.Member;
+        if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, passage.Before) is { } danger)
+        {
+            throw danger;
+        }
+
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         try
         {
@@ -310,6 +338,7 @@ internal sealed class Governor(
     /// served before. One that does not come back gets its old manifest again, where that takes nothing away.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>, <c>EtcdOldManifestBack</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>EtcdMemberListChanged</c>.</exception>
     public async Task LeaveAsync(Passage passage, CancellationToken cancellationToken)
     {
         log.Verbose($"{passage.Member}: waiting until etcd is back");
@@ -499,6 +528,7 @@ internal sealed class Governor(
         while (true)
         {
             ClusterView now = await _watch.LookAsync([], cancellationToken);
+            RequireSameMembers(before.Quorum, now.Quorum, member);
             EtcdQuorumMember[] missing =
             [
                 .. now.Quorum.Members.Where(m => !ClusterView.Works(m)
@@ -528,11 +558,27 @@ internal sealed class Governor(
         }
     }
 
+    // A member that left the list is not among those that fail to serve, so the health alone would not show the loss.
+    private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
+    {
+        if (before.IsListKnown && now.IsListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
+        {
+            throw new EtcdClusterException("EtcdMemberListChanged", member.Name, List(before), List(now)) { Subject = now };
+        }
+
+        static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
+    }
+
     // Another member may be what is not well: then the one that was changed may hold the quorum. And an etcd does not start in a cluster
     // that works as a newer minor.
     private async Task<bool> MayPutBackAsync(Passage passage, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = passage.Member;
+        if (passage.Before.ForcesNewCluster)
+        {
+            return false;
+        }
+
         var restart = new Disturbance(EtcdQuorumStep.Restart, member);
         for (long start = clock.GetTimestamp(); ; await Task.Delay(settings.Pause, clock, cancellationToken))
         {

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Hosts;
+using EtcdHa.Core.Remote;
 using EtcdHa.Core.StaticPods;
 
 namespace EtcdHa.Core.Quorum;
@@ -18,12 +19,12 @@ internal static class IdentityRule
     /// <returns>Each setting with its value now and then, in words.</returns>
     public static IReadOnlyList<string> Changes(EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
     {
-        if (host.Settings is not { } now || ManifestDifference.CommandOf(manifest) is not { } command)
+        if (host.Settings is not { } now || FoundPod.Read(manifest) is not { } pod)
         {
             return [];
         }
 
-        EtcdCommandLine then = EtcdCommandLine.Read(command, [], []);
+        EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsListKnown: true } ? view.Find(member) : null;
 
         // The way back: a member that does not serve may return to data that is its own by the IDs it was founded with.
@@ -39,13 +40,15 @@ internal static class IdentityRule
             .. now[PeerUrls] == then[PeerUrls] || entry?.PeerUrls.Contains(then[PeerUrls]) == true ? Array.Empty<string>() : [PeerUrls],
             .. Set(now[Cluster]).SetEquals(Set(then[Cluster])) || IsList(view, entry, then) ? Array.Empty<string>() : [Cluster],
         ];
-        return isReturn ? [] : [.. changed.Select(name => $"{name} {now[name] ?? "(none)"} → {then[name] ?? "(none)"}")];
+        return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
     // The list has a member's new name once it has started with it.
     private static bool IsList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));
+
+    private static string Shown(string? value) => value is null ? "(none)" : RemoteText.Visible(value);
 
     private static HashSet<string> Set(string? urls) => [.. (urls ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)];
 }

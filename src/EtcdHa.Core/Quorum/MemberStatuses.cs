@@ -45,6 +45,15 @@ internal static class MemberStatuses
         HostEtcd? host = member is null ? null : view.Hosts.GetValueOrDefault(member.Name);
         EtcdDataOwner? data = host is null ? null : OwnerOf(host, entry?.Id, view.Quorum.ClusterId);
         EtcdMemberState state = StateOf(member, entry, host, data, log);
+        EtcdHostException? danger = null;
+        if (member is not null && host is not null)
+        {
+            danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
+            state = danger is null || state is EtcdMemberState.Serving or EtcdMemberState.Learning ? state : EtcdMemberState.DataUnavailable;
+            data = danger is null ? data : EtcdDataOwner.Unknown;
+            danger ??= NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
+        }
+
         ulong? leads = view.Quorum.Members.Max(m => m.Health?.RaftIndex);
         return new EtcdMemberStatus
         {
@@ -69,8 +78,8 @@ internal static class MemberStatuses
             },
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
-            Reason = ReasonOf(state, entry, host, log),
-            Remedy = RemedyOf(state, member?.Name, entry, host),
+            Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
+            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host),
         };
     }
 

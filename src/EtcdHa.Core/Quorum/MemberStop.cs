@@ -13,7 +13,8 @@ internal static class MemberStop
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Stops it, once the governor has let it go; one that is stopped stays so.</summary>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>, and those of
+    /// <see cref="NextStartRule"/>.</exception>
     public static async Task StopAsync(
         Governor governor, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
     {
@@ -26,6 +27,12 @@ internal static class MemberStop
         if (now is { Manifest: null, Own.Count: 0 })
         {
             return;
+        }
+
+        // Start-EtcdMember would refuse the member afterwards. Stopping is allowed in order to mount a missing file system.
+        if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
+        {
+            throw refusal;
         }
 
         string stop = (now.Manifest is null ? "" : AsideScript.MakeRoom) + AsideScript.Stop(

@@ -18,6 +18,10 @@ internal sealed record Passage(EtcdMember Member, HostEtcd Before, StepChange Ch
     /// <summary>False if the cluster had no quorum: the member can then start, but it is healthy only when enough others run.</summary>
     public bool CanServe => Reason is not (EtcdQuorumReason.QuorumIsLost or EtcdQuorumReason.NothingRuns);
 
+    /// <summary>True when etcd starts with the manifest that its host already has.</summary>
+    public bool KeepsManifest => Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
+        && Encoding.UTF8.GetString(file.Content.Span) == (Before.Manifest ?? Before.Stopped);
+
     /// <summary>True when the kubelet ends etcd and starts another one.</summary>
     public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd
         && !(Change is { HasOtherBytes: true, Step: FileStep file } && Before.Manifest is { } old

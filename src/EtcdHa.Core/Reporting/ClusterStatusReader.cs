@@ -39,6 +39,18 @@ internal sealed class ClusterStatusReader(
         }
     }
 
+    // A host shows what the next start will be. Without the host, only the command line of the running member is known.
+    private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
+    {
+        Problems =
+        [
+            .. NextStartRule.Refusals(view, view.Quorum.Topology.Members, NextStartRule.Refusal).Select(r => r.Message.TrimEnd('.')),
+            .. forcing.Where(m => !view.Hosts.ContainsKey(m.Name))
+                .Select(m => $"{m.Name} runs with --force-new-cluster and will remove all other members at its next start"),
+            .. view.Quorum.Problems,
+        ],
+    };
+
     private EtcdClusterStatus Judge(
         string stagingPath, EtcdQuorum quorum, DateTimeOffset? certificateNotAfter = null, EtcdBackupSchedule? schedule = null)
         => ClusterStatus.Of(quorum, certificateNotAfter, backups, clock.GetUtcNow(), schedule) with { StagingPath = stagingPath };
@@ -56,15 +68,16 @@ internal sealed class ClusterStatusReader(
         TimeSpan memberTime = time * 0.4;
         await using var health = new ClusterHealth(probe, hosts, stagingPath, memberTime);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<ClusterView> looking = new ClusterWatch(topology, health, hosts, clock, memberTime).LookAsync([], cancellationToken);
+        Task<ClusterView> looking = new ClusterWatch(topology, health, hosts, clock, memberTime).LookAsync(topology.Members, cancellationToken);
+        Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
         Task<DateTimeOffset?> ending = health.FirstCertificateEndAsync(topology, patience.Token);
         Task<EtcdBackupSchedule?> saving = ScheduleAsync(topology, hosts, patience.Token);
 
         // The port between members is often closed to others, and what is sent there lost; a host may be down.
         await Task.WhenAny(looking);
         patience.CancelAfter(time * 0.1);
-        await Task.WhenAll(looking, ending, saving);
-        EtcdQuorum quorum = (await looking).Quorum;
+        await Task.WhenAll(looking, ending, saving, forcing);
+        EtcdQuorum quorum = WithDangers(await looking, await forcing);
         EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving)];
         if (serving.Length > 0 && serving.All(m => m.Health?.Warning.Length > 0))
         {

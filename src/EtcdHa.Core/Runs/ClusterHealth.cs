@@ -2,6 +2,7 @@ using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.StaticPods;
 
 namespace EtcdHa.Core.Runs;
 
@@ -70,6 +71,16 @@ internal sealed class ClusterHealth(HealthProbe probe, ClusterHosts? hosts, stri
         DateTimeOffset?[] peers = await Task.WhenAll(
             topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, access, patience)));
         return peers.Append(access.Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime())).Min();
+    }
+
+    /// <summary>The members that were started with the flag <c>--force-new-cluster</c>. No host is logged in to for this.</summary>
+    /// <param name="patience">Members that have not answered when it is cancelled are left out.</param>
+    public async Task<IReadOnlyList<EtcdMember>> ForcingNewClusterAsync(EtcdTopology topology, CancellationToken patience)
+    {
+        EtcdAccess access = await AccessAsync(topology, patience);
+        IReadOnlyList<string>[] arguments =
+            await Task.WhenAll(topology.Members.Select(member => probe.ArgumentsAsync(topology, member, access, patience)));
+        return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
     }
 
     /// <summary>The next question reads the certificates anew: they were replaced. Nobody asks meanwhile.</summary>

@@ -84,6 +84,9 @@ internal sealed partial class ClusterImporter(
             TopologyRules.Validate(topology).Topology,
             new(authority, found.ToDictionary(f => f.Key, f => f.Value.Certificates)),
             [
+                .. members.Where(m => found[m.Name].Host.ForcesNewCluster).Select(m =>
+                    $"DANGER: {m.Name} has --force-new-cluster and will remove all other members at its next start. Do not restart its "
+                        + $"host. Run Install-EtcdCluster -Member {m.Name} to replace its manifest with one without the flag."),
                 .. read.Warnings,
                 .. found.Values.Any(f => TrustsSeveral(f.Certificates))
                     ? ["Members trust more than one CA, as while one is replaced. If Update-EtcdCertificateAuthority was interrupted, go "

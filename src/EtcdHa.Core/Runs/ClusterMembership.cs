@@ -43,7 +43,7 @@ internal sealed class ClusterMembership(
     /// <exception cref="EtcdHostException"><c>EtcdUpgradeSkips</c>, <c>EtcdDowngraded</c>: its etcd may not join the others'.</exception>
     public async Task<bool> IsHostFitAsync(CancellationToken cancellationToken)
     {
-        await RequireVersionAsync(cancellationToken);
+        await RequireSafeJoinAsync(cancellationToken);
         return await new ClusterInstaller(hosts, hostRun, journal, health, settings, clock).AreFitAsync(
             request with { Settings = request.Settings with { StaleData = EtcdStaleData.MoveAside } }, events, cancellationToken);
     }
@@ -60,7 +60,7 @@ internal sealed class ClusterMembership(
     /// cluster.</exception>
     public async Task<ClusterView?> JoinAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
-        await RequireVersionAsync(cancellationToken);
+        await RequireSafeJoinAsync(cancellationToken);
 
         // A learner of etcd 3.4 answers nobody before it has the data.
         RunSettings patient = settings with { HealthTimeout = catchUp > settings.HealthTimeout ? catchUp : settings.HealthTimeout };
@@ -163,6 +163,7 @@ internal sealed class ClusterMembership(
     {
         MemberId = id;
         await LockAsync(cancellationToken);
+        await _governor.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
         events.Progress(Member, "Removing it from the cluster");
         return await _governor.ChangeMembersAsync(
             new MemberRemoved(id), new Disturbance(EtcdQuorumStep.Remove, Member), cancellationToken,
@@ -209,6 +210,11 @@ internal sealed class ClusterMembership(
             {
                 events.Warning($"{session.HostName} was left as it is: {seen.Data.Text}.");
                 return null;
+            }
+
+            if (NextStartRule.ForRemoval(session.HostName, Topology, Member, seen) is { } refusal)
+            {
+                throw refusal;
             }
 
             // Another run may have brought the member back meanwhile, or the address is one of another member's host.
@@ -341,6 +347,14 @@ internal sealed class ClusterMembership(
             },
             cancellationToken);
     }
+
+    private Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        _governor.RequireAsync(
+            Topology.Members,
+            (name, topology, member, host) => NextStartRule.ForceNewCluster(name, topology, member, host)
+                ?? (member.Name == Member.Name ? NextStartRule.WithNewManifest(name, topology, member, host) : null),
+            cancellationToken),
+        RequireVersionAsync(cancellationToken));
 
     private async Task RequireVersionAsync(CancellationToken cancellationToken)
     {

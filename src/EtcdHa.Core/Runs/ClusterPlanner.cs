@@ -73,6 +73,15 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
             }
         }
 
+        foreach (MemberLook look in looks.Where(changes.ContainsKey))
+        {
+            if (NextStartRule.WithNewManifest(look.Site.HostName, request.Topology, look.Member, look.Etcd) is { } refusal)
+            {
+                events.HostFailed(look.Member, refusal);
+                changes.Remove(look);
+            }
+        }
+
         EtcdPlan? plan = changes.Count < request.Members.Count
             ? null
             : Plan(request, staged, [.. looks.Select(l => changes[l])], decisions, now);

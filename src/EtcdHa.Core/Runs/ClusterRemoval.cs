@@ -93,7 +93,12 @@ internal sealed class ClusterRemoval(
         {
             events.Progress(member, "Looking");
             HostSession session = await hosts.OpenAsync(member, token);
-            _found[member.Name] = await session.AskAsync(MemberState.Query(topology, member, KubeletOptions.Of(topology, member)), token);
+            HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
+            HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+            HostAnswer answer = await session.AskAsync([state, etcd], token);
+            _found[member.Name] = NextStartRule.ForRemoval(session.HostName, topology, member, answer.Of(etcd)) is { } refusal
+                ? throw refusal
+                : answer.Of(state);
         }, cancellationToken);
         return [.. members.Where(m => _found.ContainsKey(m.Name))];
     }

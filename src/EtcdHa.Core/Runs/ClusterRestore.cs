@@ -58,6 +58,7 @@ internal sealed class ClusterRestore(
     public async Task<string> LookAsync(CancellationToken cancellationToken)
     {
         await LookAtHostsAsync(cancellationToken);
+        await _governor.RequireAsync(Members, NextStartRule.WithNewManifest, cancellationToken);
         EtcdMember[] missing = [.. request.Topology.Members.Except(Members)];
         if (Members.Length <= missing.Length)
         {

@@ -50,9 +50,15 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
     {
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
-        HostQuery<Seen> all = new("", answer => new(answer.Of(data), answer.Of(size))) { Needs = [data, size] };
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        HostQuery<Seen> all = new("", answer => new(answer.Of(data), answer.Of(size), answer.Of(etcd))) { Needs = [data, size, etcd] };
         EtcdQuorumMember? found = now.Members.FirstOrDefault(m => m.Member == member);
         Seen? seen = await hosts.TryAskAsync(member, all, HostTime, cancellationToken);
+        if (seen is not null && NextStartRule.DataUnavailable(hosts.NameOf(member), topology, member, seen.Etcd) is { } obstacle)
+        {
+            return new(member, found?.Service ?? EtcdMemberService.NotServing, "", null, null) { Obstacle = obstacle };
+        }
+
         return new(member, found?.Service ?? EtcdMemberService.NotServing, found?.Reason ?? "", seen?.Data, seen?.Size)
         {
             Position = seen?.Size is null || found?.Service == EtcdMemberService.Serving
@@ -116,17 +122,21 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
     private static string Between(long? revision, long? newest)
         => revision is null ? "" : $", after revision {revision}" + (newest > revision ? $" and up to {newest} at least" : "");
 
-    private sealed record Seen(DataDirectoryState Data, long? Size);
+    private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
-    // Data: null where the host does not answer.
+    // Data: null where the host does not answer, or the data is not where the topology expects it.
     private sealed record Site(EtcdMember Member, EtcdMemberService Service, string Reason, DataDirectoryState? Data, long? Size)
     {
         public DataPosition? Position { get; init; }
 
+        /// <summary>Why the data cannot be inspected on a host that answers.</summary>
+        public EtcdHostException? Obstacle { get; init; }
+
         /// <summary>Its host is away, or nothing runs on it though its data is there.</summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdMemberService.NotServing);
 
-        public string Has(EtcdTopology topology) => Data is null ? $"its host does not answer ({Reason})"
+        public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
+            : Data is null ? $"its host does not answer ({Reason})"
             : DataDirectoryJudgement.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
             : "no data";
     }

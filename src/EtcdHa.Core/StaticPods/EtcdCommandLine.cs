@@ -6,6 +6,7 @@ namespace EtcdHa.Core.StaticPods;
 internal sealed class EtcdCommandLine
 {
     public const string ConfigFile = "config-file";
+    private const string ForceNewCluster = "force-new-cluster";
 
     private readonly Dictionary<string, string> _settings;
 
@@ -13,6 +14,18 @@ internal sealed class EtcdCommandLine
 
     /// <summary>A setting by the flag's name without dashes; null when it is not given. Of several flags the last one counts.</summary>
     public string? this[string name] => _settings.GetValueOrDefault(name);
+
+    /// <summary>True when these settings turn on <c>--force-new-cluster</c>.</summary>
+    public bool ForcesNewCluster => IsOn(this[ForceNewCluster]);
+
+    /// <summary>True when a command line turns on <c>--force-new-cluster</c>. A Boolean flag has a value only after an equals
+    /// sign.</summary>
+    public static bool ForcesNewClusterIn(IEnumerable<string> arguments)
+        => IsOn(arguments.SelectMany(word => Flags([word])).LastOrDefault(flag => flag.Name == ForceNewCluster).Value);
+
+    /// <summary>The same settings with host paths in place of container paths.</summary>
+    public EtcdCommandLine OnHost(PodVolumes volumes)
+        => new(_settings.ToDictionary(s => s.Key, s => volumes.Resolve(s.Key, s.Value), StringComparer.Ordinal));
 
     /// <summary>kubeadm's certificatesDir, by the file that <c>--trusted-ca-file</c> names; null where that is no place of
     /// kubeadm's.</summary>
@@ -61,6 +74,9 @@ internal sealed class EtcdCommandLine
                 : (parts[0], "true");
         }
     }
+
+    // Any value that is not false in Go or YAML counts as true, including a variable that is expanded later.
+    private static bool IsOn(string? value) => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 
     private static string Unquoted(string text) => text.Trim().TrimEnd(',').Trim('"', '\'', ' ');
 }

@@ -81,6 +81,10 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
         }
     }
 
+    internal static IReadOnlyList<YamlTree> Items(YamlTree? map, string name) => (Field(map, name) as YamlList)?.Items ?? [];
+
+    internal static string? Text(YamlTree? map, string name) => (Field(map, name) as YamlScalar)?.Value;
+
     internal static YamlTree? Field(YamlTree? tree, string name)
         => (tree as YamlMap)?.Entries.FirstOrDefault(e => e.Key.Value == name).Value;
 }

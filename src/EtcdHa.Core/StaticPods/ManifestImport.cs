@@ -154,7 +154,7 @@ internal static class ManifestImport
             {
                 NodeName = Member.Name,
                 AdvertiseAddress = address,
-                DataDirectory = Said(Member, Pod, "data-dir"),
+                DataDirectory = DataDirectory(),
                 CertificatesDirectory = EtcdCommandLine.CertificatesDirectoryOf(Said(Member, Pod, "trusted-ca-file")),
                 ServerCertSans = Own(Member.ServerCertSans),
                 PeerCertSans = Own(Member.PeerCertSans),
@@ -175,6 +175,15 @@ internal static class ManifestImport
 
         private static string? Said(FoundMember member, FoundPod pod, string flag)
             => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag];
+
+        private string? DataDirectory()
+        {
+            // The running etcd has the expanded value of a flag that contains a variable.
+            string? directory = Said(Member, Pod, "data-dir");
+            directory = directory?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?["data-dir"] ?? directory : directory;
+            return directory is null || PodVolumes.IsOnHost(directory) ? directory
+                : throw Unsayable(Member, "data-dir", directory, "a directory in a hostPath volume");
+        }
 
         // What kubeadm writes by itself is no extra argument, but where those come last and it stands among them.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults, KubernetesRelease release)

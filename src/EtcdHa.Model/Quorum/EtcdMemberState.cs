@@ -27,6 +27,9 @@ public enum EtcdMemberState
     /// <summary>Its data is gone, damaged or another member's: it cannot come back with it.</summary>
     DataLost,
 
+    /// <summary>Its data is on a file system that is not mounted, or in another directory than the topology's. Do not repair it.</summary>
+    DataUnavailable,
+
     /// <summary>The cluster does not have it any more; its host still has its data.</summary>
     Removed,
 

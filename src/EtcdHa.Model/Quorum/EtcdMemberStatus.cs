@@ -45,10 +45,10 @@ public sealed record EtcdMemberStatus
     /// <summary>Whose data its host has, by the IDs of the cluster that runs; null when the host could not be looked at.</summary>
     public EtcdDataOwner? Data { get; init; }
 
-    /// <summary>Why it is so, in words; empty when it serves.</summary>
+    /// <summary>Why it is so, in words; empty when it serves and can restart safely.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The cmdlet that mends it; empty when it serves.</summary>
+    /// <summary>The cmdlet that mends it; empty when it serves and can restart safely.</summary>
     public string Remedy { get; init; } = "";
 
     /// <summary>Name and state.</summary>

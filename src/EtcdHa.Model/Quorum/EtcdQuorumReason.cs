@@ -38,4 +38,7 @@ public enum EtcdQuorumReason
 
     /// <summary>A member's data is corrupt (alarm CORRUPT).</summary>
     DataCorrupt,
+
+    /// <summary>A member must not start as its host is now, for example because its manifest has --force-new-cluster.</summary>
+    UnsafeNextStart,
 }

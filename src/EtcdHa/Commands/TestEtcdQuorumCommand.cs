@@ -50,7 +50,7 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
             : Member is null ? [.. cluster.Members.Select(m => new Disturbance(Step, m))]
             : [new(Step, cluster.Members)];
         asked = await Task.WhenAll(asked.Select(d => DataComparison.WithOddOnesAsync(d, health, view, cancellationToken)));
-        EtcdQuorumDecision[] decisions = [.. asked.Select(d => QuorumRule.Decide(d, view, TimeSpan.Zero))];
+        EtcdQuorumDecision[] decisions = [.. asked.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);
     }

@@ -27,6 +27,22 @@ public sealed class GovernorTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task F02_A_member_list_that_changed_during_a_restart_is_a_failure()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth();
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => DisturbAsync(Governor(cluster, hosts, health), cluster.Member, () =>
+        {
+            health.Members = [Entry("0", "infra0", cluster.Member.PeerUrl(cluster.Topology))];
+            return Task.CompletedTask;
+        }));
+
+        Assert.Equal("EtcdMemberListChanged", error.ErrorId);
+    }
+
+    [Fact]
     public async Task The_old_manifest_comes_back_in_the_place_of_a_manifest_only()
     {
         await using TestCluster cluster = await RunningAsync();

@@ -13,8 +13,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
 {
     // Of the data only the first bytes of the log leave the host. Its newest files come last: their names count up. A file that a power cut
     // left empty has an older one before it.
-    private static readonly string Function = $$"""
+    private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
+            missing_mounts "$1" "$2"
             if [ ! -d "$1" ]; then echo 'data|absent|'; return 0; fi
             if [ ! -d "$1/member" ]; then echo 'data|empty|'; return 0; fi
             database=$1/member/snap/db
@@ -41,6 +42,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Any(
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
+
+    /// <summary>The file system for this directory that is not mounted; null when none is missing.</summary>
+    public MissingMount? MissingMount { get; init; }
 
     /// <param name="topology">Names the directory.</param>
     /// <param name="member">Its extra arguments may move the log.</param>
@@ -85,6 +89,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
                 : null)
         {
             Listed = answer.Values("listed"),
+            MissingMount = MissingMount.Read(answer),
         };
     }
 

@@ -29,6 +29,11 @@ internal sealed class DataDirectoryCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DataDirectory;
         EtcdStaleData how = subject.Options.StaleData;
+        if (found.MissingMount is { } mount)
+        {
+            return Of(Kind, mount.Refusal(subject.HostName, subject.Member), subject.HostName);
+        }
+
         string text = judgement.Text;
         string move = isBuilt
             ? "Name the staging folder the cluster on the host was built with (-StagingPath). "

@@ -13,13 +13,16 @@ internal sealed class KubeletCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
-        string? version = answer.Of(KubeletFacts.Query).Version;
-        return KubeletInstaller.Unfit(unit, version) is { } id
-            ? [CheckResult.Of(EtcdHostCheckKind.Kubelet, new EtcdHostException(id, subject.HostName), subject.HostName)]
+        KubeletFacts facts = answer.Of(KubeletFacts.Query);
+        EtcdHostException? error = KubeletInstaller.Unfit(unit, facts.Version) is { } id
+            ? new EtcdHostException(id, subject.HostName)
+            : KubernetesNode.Refusal(subject.HostName, subject.Member, facts.Kubeconfig);
+        return error is not null
+            ? [CheckResult.Of(EtcdHostCheckKind.Kubelet, error, subject.HostName)]
             :
             [
                 OfUnit(unit, answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File),
-                OfVersion(version!, subject.Topology.KubernetesVersion),
+                OfVersion(facts.Version!, subject.Topology.KubernetesVersion),
             ];
     }
 

@@ -1,0 +1,188 @@
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Commands judge a member as it will be at its next start.</summary>
+[Collection<OwnCluster>]
+public sealed class NextStartTests : IDisposable
+{
+    private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
+    private const string Stop = $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done";
+    private const string Start = $"mv /root/etcd.yaml {Manifest}";
+
+    private readonly OwnClusters _clusters;
+    private readonly LabSession _session = new();
+    private string _staging = "";
+
+    public NextStartTests(OwnClusters clusters) => _clusters = clusters;
+
+    private EtcdTopology Topology => _session.Get<EtcdTopology>("topology").Single();
+
+    public void Dispose() => _session.Dispose();
+
+    [LabFact]
+    public void F01_K2_The_data_directory_is_the_host_path_of_the_volume()
+    {
+        const string Restored = "/var/lib/etcd.restored";
+        LabHost host = Build(1)[0];
+        Ask(host, "put before restore");
+        Ask(host, "snapshot save /var/lib/etcd/s.db");
+        string token = host.Root($"sed -n 's/.*--initial-cluster-token=//p' {Manifest}");
+        host.Root($"""
+            podman exec etcd-etcd etcdutl snapshot restore /var/lib/etcd/s.db --data-dir /var/lib/etcd/new --name infra0 \
+                --initial-cluster infra0=https://{host.Address}:2380 --initial-advertise-peer-urls https://{host.Address}:2380 \
+                --initial-cluster-token {token} --bump-revision 1000 --mark-compacted
+            {Stop}
+            mv /var/lib/etcd/new {Restored}
+            sed -i 's, path: /var/lib/etcd$, path: {Restored},' /root/etcd.yaml
+            {Start}
+            """);
+        host.Settle();
+        Ask(host, "put after restore");
+        string before = host.Sha256(Manifest) + host.Processes();
+
+        Assert.NotEmpty(Errors("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 5"));
+        Assert.Equal(before, host.Sha256(Manifest) + host.Processes());
+        Assert.Equal(["DataDirectoryMismatch"], Errors("Restart-EtcdMember -Confirm:$false -AllowQuorumLoss -HealthTimeoutSec 1"));
+        Assert.Equal(["DataDirectoryMismatch"], Errors("Uninstall-EtcdCluster -Confirm:$false"));
+        Assert.Equal(before, host.Sha256(Manifest) + host.Processes());
+
+        // The old data has the same IDs, so a member that is down must not be started on it either.
+        using (host.Plant("systemctl stop kubelet; podman pod rm --all --force --time 0", "systemctl start kubelet"))
+        {
+            Assert.Equal(["DataDirectoryMismatch"], Errors("Install-EtcdCluster -Force -AllowQuorumLoss"));
+        }
+
+        host.Settle();
+        _session.Set("staging", _staging + "-imported");
+        _session.Run("$topology = $topology | Import-EtcdCluster -StagingPath $staging").RequireNoErrors();
+        Assert.Equal(Restored, Topology.DataDirectory);
+        Succeed("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 15");
+        Assert.Equal("restore", Ask(host, "get after --print-value-only"));
+
+        _session.Set("backups", _staging + "-backups");
+        EtcdSnapshot booted = _session
+            .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Live $topology -StagingPath $staging -Boot")
+            .RequireNoErrors().As<EtcdSnapshot>().Single();
+        Assert.Equal((2, true), (booted.Keys, booted.Boot!.IsSameData));
+    }
+
+    [LabFact]
+    public void F02_Force_new_cluster_is_reported_blocks_a_join_and_is_removed_by_an_install()
+    {
+        LabHost first = Build(1)[0];
+        LabHost[] others = [.. LabEnvironment.Hosts().Skip(1)];
+        first.Root($"sed -i 's/^    - etcd$/&\\n    - --force-new-cluster/' {Manifest}");
+        first.Settle();
+        Assert.Equal(["ForceNewClusterSet"], Errors($"Add-EtcdMember infra1={others[0].Address} -Confirm:$false"));
+        Assert.Contains(
+            _session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"").RequireNoErrors().Warnings,
+            warning => warning.Contains("force-new-cluster", StringComparison.Ordinal) && !warning.Contains('\n', StringComparison.Ordinal));
+        Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdClusterStatus").Reason, StringComparison.Ordinal);
+        Succeed("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 15");
+        first.Root($"! grep force-new-cluster {Manifest}");
+    }
+
+    [LabFact]
+    public void F02_No_command_restarts_a_member_that_would_force_a_new_cluster()
+    {
+        IReadOnlyList<LabHost> hosts = Build(3);
+
+        // The kubelet is paused, so that the manifest has the variable and the running member does not.
+        const string Kubelet = "systemctl kill --kill-whom=main --signal";
+        using (hosts[0].Plant(
+            $"{Kubelet} STOP kubelet; cp -p {Manifest} /root/; "
+                + $"sed -i 's/^    image: .*/    env:\\n    - name: ETCD_FORCE_NEW_CLUSTER\\n      value: \"1\"\\n&/' {Manifest}",
+            $"{Start}; {Kubelet} CONT kubelet"))
+        {
+            string before = hosts[0].Processes();
+            Assert.Equal(EtcdQuorumVerdict.No, One<EtcdQuorumDecision>("Test-EtcdQuorum -Member infra0").Verdict);
+            Assert.Equal(EtcdClusterState.Degraded, One<EtcdClusterStatus>("Get-EtcdClusterStatus -ThroughSsh -TimeoutSec 30").State);
+            Assert.Equal(["ForceNewClusterSet"], Errors("Restart-EtcdMember -Member infra0 -Confirm:$false -AllowQuorumLoss"));
+            Assert.Equal(["ForceNewClusterSet"], Errors("Stop-EtcdMember -Member infra0 -Confirm:$false"));
+            Assert.Equal(before, hosts[0].Processes());
+        }
+    }
+
+    [LabFact]
+    public void F13_A_data_disk_that_is_not_mounted_is_not_lost_data()
+    {
+        LabHost host = Build(3)[2];
+        using IDisposable disk = host.Plant(
+            $"""
+            {Stop}
+            mv /var/lib/etcd /var/lib/etcd.disk
+            mkdir -m 700 /var/lib/etcd
+            echo '/var/lib/etcd.disk /var/lib/etcd none bind,nofail 0 0' >> /etc/fstab
+            {Start}
+            """,
+            "sed -i /etcd.disk/d /etc/fstab; umount -l /var/lib/etcd || :");
+
+        Assert.Equal("DataUnavailable", One<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").State.ToString());
+        Assert.Equal(EtcdRecoveryWay.Start, One<EtcdRecoveryOption>("Get-EtcdRecoveryOption").Way);
+        Assert.Contains(
+            All<EtcdHostCheck>($"Test-EtcdHost -Member {host.Name}"),
+            row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });
+        Assert.Equal(["DataDirectoryNotMounted"], Errors($"Repair-EtcdMember -Member {host.Name} -Confirm:$false"));
+        Assert.Equal(["DataDirectoryNotMounted"], Errors("Install-EtcdCluster -Force"));
+        Assert.Equal(["DataDirectoryNotMounted"], Errors($"Restore-EtcdCluster -FromMember infra0 -ClusterName '{Topology}' -Confirm:$false"));
+
+        host.Root($"{Stop}; mount /var/lib/etcd; {Start}");
+        host.Settle();
+        Succeed("Install-EtcdCluster -Force");
+    }
+
+    [LabFact]
+    public void F17_The_kubelet_of_a_Kubernetes_node_is_never_made_standalone()
+    {
+        LabHost host = Build(1)[0];
+        host.Root($"""
+            printf 'spec:\n  containers:\n  - command:\n    - --etcd-servers=https://{host.Address}:2379\n' \
+                > /etc/kubernetes/manifests/kube-apiserver.yaml
+            cp /etc/kubernetes/kubelet-etcd.yaml /var/lib/kubelet/config.yaml
+            touch /etc/kubernetes/kubelet.conf
+            rm /etc/systemd/system/kubelet.service.d/20-*
+            systemctl daemon-reload
+            systemctl restart kubelet
+            """);
+        string before = host.Fingerprint();
+
+        Assert.Equal(["EtcdStacked"], ErrorsOf(_session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"")));
+        Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdCluster -Force -AllowQuorumLoss"));
+        Assert.Equal(["KubeletBelongsToCluster"], Errors("Uninstall-EtcdCluster -Confirm:$false"));
+        host.Root("systemctl stop kubelet");
+        Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdKubeletService -Confirm:$false -AllowQuorumLoss"));
+        Assert.Equal(before, host.Fingerprint());
+        Assert.Contains(All<EtcdHostCheck>("Test-EtcdHost"), row => row is { Check: EtcdHostCheckKind.Kubelet, Severity: EtcdCheckSeverity.Error });
+    }
+
+    private static string[] ErrorsOf(ScriptResult result)
+        => [.. result.Errors.Append(result.Terminating?.ErrorRecord).Select(e => e?.FullyQualifiedErrorId.Split(',')[0]).OfType<string>()];
+
+    private IReadOnlyList<LabHost> Build(int count)
+    {
+        _staging = _clusters.Reset();
+        IReadOnlyList<LabHost> hosts = [.. LabEnvironment.Hosts().Take(count)];
+        _session.Set("staging", _staging);
+        _session.Set("topology", Procedure.Run([.. hosts], _staging).Topology);
+        return hosts;
+    }
+
+    private string Ask(LabHost host, string command)
+        => Etcdctl.Run(host, Topology, $"https://{host.Address}:2379", command);
+
+    private ScriptResult Run(string command) => _session.Run($"$topology | {command} -StagingPath $staging");
+
+    private void Succeed(string command)
+    {
+        ScriptResult result = Run(command);
+        Assert.True(ErrorsOf(result).Length == 0, string.Join('\n', result.Errors) + result.Terminating?.Message);
+    }
+
+    private string[] Errors(string command) => ErrorsOf(Run(command));
+
+    private IEnumerable<T> All<T>(string command) => Run(command).As<T>();
+
+    private T One<T>(string command) => Assert.Single(Run(command).RequireNoErrors().As<T>());
+}
