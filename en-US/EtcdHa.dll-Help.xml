@@ -7690,7 +7690,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdStaging</command:noun>
       <maml:description>
-        <maml:para>Shows staging folders: whose they are, which private keys they hold, when their certificates end.</maml:para>
+        <maml:para>Shows staging folders: whose they are, which private keys and safety snapshots they hold, when their certificates end.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -9523,6 +9523,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DisableBootstrap</maml:name>
+          <maml:description>
+            <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
             <maml:para>Asks nothing. What would stop the running cluster is refused all the same.</maml:para>
@@ -9698,6 +9709,18 @@
         <maml:name>SkipHostCheck</maml:name>
         <maml:description>
           <maml:para>Does not check the hosts as Test-EtcdHost does.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>DisableBootstrap</maml:name>
+        <maml:description>
+          <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16694,7 +16717,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The encrypted file lies beside the snapshot and has .cms behind its name; the snapshot stays as it is. Delete it where the encrypted one is to be the only one. A snapshot that is damaged is refused.</maml:para>
+      <maml:para>The encrypted file lies beside the snapshot and has .cms behind its name; the snapshot stays as it is. Delete it where the encrypted one is to be the only one. A snapshot that is damaged is refused. The SHA-256 of an encrypted backup is recorded in its backup.json, so that Remove-EtcdSnapshot can verify it without a key.</maml:para>
       <maml:para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot opens it, whatever its size; so does openssl cms -decrypt -binary -inform DER, which takes minutes and three times the memory where a snapshot has a gigabyte.</maml:para>
       <maml:para>Anyone can encrypt to a certificate: that a file opens does not prove who wrote it.</maml:para>
     </maml:description>
@@ -17599,6 +17622,7 @@
     </command:details>
     <maml:description>
       <maml:para>A backup stays when any of the parameters keeps it. Each cluster's backups are counted by themselves, by the cluster's ID: a cluster that was restored has another one. The newest backup of each always stays, and so does the newest verified one; that is read again before anything is removed, and where it is damaged, the next one stays instead.</maml:para>
+      <maml:para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. One without a recorded hash does not count as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</maml:para>
       <maml:para>Only what Backup-EtcdCluster wrote is removed, with the folder beside it, and what an interrupted one left a day ago or earlier.</maml:para>
     </maml:description>
     <command:syntax>
@@ -17862,11 +17886,12 @@
       <command:verb>Remove</command:verb>
       <command:noun>EtcdStaging</command:noun>
       <maml:description>
-        <maml:para>Removes the private keys that a staging folder holds, or everything EtcdHa wrote there.</maml:para>
+        <maml:para>Removes the private keys and safety snapshots that a staging folder holds, or everything EtcdHa wrote there.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>By default the members' private keys and the CA's key go, and certificates and configurations stay, so that Test-EtcdMemberFiles can still compare. The CA's key cannot be made again: keep it (-KeepCaKey), or a copy on the first host or in a safe, if certificates are to be renewed later.</maml:para>
+      <maml:para>The safety snapshots that repairs, upgrades and CA rotations saved are always removed, because they hold every secret of the cluster. To keep one, move it out of the folder first.</maml:para>
       <maml:para>-All removes the configurations, certificates and topology too. Files EtcdHa did not write stay.</maml:para>
     </maml:description>
     <command:syntax>

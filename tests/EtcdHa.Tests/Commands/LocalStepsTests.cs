@@ -29,7 +29,7 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal(["infra0", "infra1", "infra2"], sets.Select(s => s.Member.Name));
         Assert.All(sets, s => Assert.Equal(EtcdChange.Created, s.Status));
         Assert.All(sets, s => Assert.Equal(EtcdKeyAlgorithm.EcdsaP256, Assert.Single(s.Certificates.Select(c => c.KeyAlgorithm).Distinct())));
-        Assert.Equal(StagedFiles.Order(StringComparer.Ordinal), Files());
+        Assert.Equal(StagedFiles.Append(".gitignore").Order(StringComparer.Ordinal), Files());
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal(12, removed.Length);
         Assert.Equal(["pki/etcd/ca.key"], Files().Where(f => f.EndsWith(".key", StringComparison.Ordinal)));
         Run("Remove-EtcdStaging ./etcd-staging -Confirm:$false");
-        Assert.Equal(StagedFiles.Where(f => !f.EndsWith(".key", StringComparison.Ordinal)).Order(StringComparer.Ordinal), Files());
+        Assert.Equal(StagedFiles.Append(".gitignore").Where(f => !f.EndsWith(".key", StringComparison.Ordinal)).Order(StringComparer.Ordinal), Files());
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using EtcdHa.Core.Remote;
+using EtcdHa.Core.StaticPods;
 using EtcdHa.Core.Topology;
 using static EtcdHa.Core.Hosts.Preflight.CheckResult;
 
@@ -31,7 +32,10 @@ internal sealed class PortCheck : IHostCheck
             printf '%s\n' "$arguments" |
                 sed -n -e '/^--*\(name\|data-dir\)$/{' -e N -e 's/\n/=/' -e '}' -e "s/^--*\(name\|data-dir\)=/etcd|$pid|\1|/p"
         done
-        """.ReplaceLineEndings("\n"));
+        """.ReplaceLineEndings("\n"))
+    {
+        Needs = [HostEtcd.ManifestQuery],
+    };
 
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
@@ -66,11 +70,13 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
+        PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? FoundPod.Read(manifest)?.Volumes : null;
         foreach (string[] fields in answer.Rows("process", 3))
         {
             string? Told(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
             (string id, string unit, string program) = (fields[0], fields[1], fields[2]);
             (string? user, string? name, string? data) = (Told("user"), Told("name"), Told("data-dir"));
+            data = data is null ? null : volumes?.HostPath(data) ?? data;
             bool isEtcd = program == "etcd";
             yield return new(
                 int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0,
