@@ -49,7 +49,8 @@ internal static class MemberStatuses
         if (member is not null && host is not null)
         {
             danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
-            state = danger is null || state is EtcdMemberState.Serving or EtcdMemberState.Learning ? state : EtcdMemberState.DataUnavailable;
+            bool works = state is EtcdMemberState.Serving or EtcdMemberState.Learning;
+            state = danger is null || works ? state : EtcdMemberState.DataUnavailable;
             data = danger is null ? data : EtcdDataOwner.Unknown;
             danger ??= NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
         }

@@ -68,7 +68,8 @@ internal sealed class ClusterStatusReader(
         TimeSpan memberTime = time * 0.4;
         await using var health = new ClusterHealth(probe, hosts, stagingPath, memberTime);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<ClusterView> looking = new ClusterWatch(topology, health, hosts, clock, memberTime).LookAsync(topology.Members, cancellationToken);
+        Task<ClusterView> looking =
+            new ClusterWatch(topology, health, hosts, clock, memberTime).LookAsync(topology.Members, cancellationToken);
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
         Task<DateTimeOffset?> ending = health.FirstCertificateEndAsync(topology, patience.Token);
         Task<EtcdBackupSchedule?> saving = ScheduleAsync(topology, hosts, patience.Token);

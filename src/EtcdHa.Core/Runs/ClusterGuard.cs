@@ -3,7 +3,6 @@ using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Hosts.Restoring;
 using EtcdHa.Core.Locks;
-using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Snapshots;
 using EtcdHa.Core.Staging;

@@ -17,7 +17,8 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     public string Prepare(DateTimeOffset now)
     {
         folder.Files.WriteGitIgnore();
-        return Path.Combine(folder.Path, string.Create(CultureInfo.InvariantCulture, $"snapshot-{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}.db"));
+        string name = string.Create(CultureInfo.InvariantCulture, $"snapshot-{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}.db");
+        return Path.Combine(folder.Path, name);
     }
 
     /// <summary>Deletes the oldest snapshots.</summary>

@@ -76,7 +76,8 @@ internal sealed class EtcdCommandLine
     }
 
     // Any value that is not false in Go or YAML counts as true, including a variable that is expanded later.
-    private static bool IsOn(string? value) => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
+    private static bool IsOn(string? value)
+        => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 
     private static string Unquoted(string text) => text.Trim().TrimEnd(',').Trim('"', '\'', ' ');
 }

@@ -4,7 +4,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows staging folders: whose they are, which private keys and safety snapshots they hold, when their certificates end.</summary>
+/// <summary>Shows staging folders: whose they are, which private keys and snapshots they hold, when their certificates end.</summary>
 /// <remarks>
 /// <para>A staging folder is where a cluster's configurations, certificates and keys are made before they are copied to the hosts. What it
 /// writes binds to every cmdlet that wants a topology and a staging folder.</para>

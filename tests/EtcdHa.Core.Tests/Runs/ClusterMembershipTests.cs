@@ -70,6 +70,9 @@ public sealed class ClusterMembershipTests
         cluster.Chosen = [cluster.Member];
         var settings = new RunSettings { HealthTimeout = TimeSpan.FromSeconds(1) };
         return new ClusterMembership(
-            cluster.Request(), hosts, TestHost.RunOf("20261126T104227Z-00000003"), new RecordingJournal(), health, settings, cluster.Events, TimeProvider.System);
+            cluster.Request(), hosts, TestHost.RunOf("20261126T104227Z-00000003"), new RecordingJournal(), health, settings, cluster.Events, TimeProvider.System)
+        {
+            FinishCommand = "",
+        };
     }
 }

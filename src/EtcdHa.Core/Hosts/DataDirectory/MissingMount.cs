@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Hosts.DataDirectory;
 /// <param name="Source">The file that configures it: /etc/fstab or a systemd mount unit.</param>
 internal sealed record MissingMount(string MountPoint, string Source)
 {
-    /// <summary><c>missing_mounts DATA WAL</c>. A mount that does not start at boot counts only while there is no write-ahead log.</summary>
+    /// <summary><c>missing_mounts DATA WAL</c>. A mount that does not start at boot counts only without a write-ahead log.</summary>
     public const string Function = """
         real_path() { readlink -m -- "$1" 2>/dev/null || printf '%s\n' "$1"; }
         unescape() { case $point in *\\*) point=$(printf '%b' "$point") ;; esac; }
