@@ -7690,7 +7690,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdStaging</command:noun>
       <maml:description>
-        <maml:para>Shows staging folders: whose they are, which private keys and safety snapshots they hold, when their certificates end.</maml:para>
+        <maml:para>Shows staging folders: whose they are, which private keys and snapshots they hold, when their certificates end.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>

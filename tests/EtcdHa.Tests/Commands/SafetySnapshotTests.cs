@@ -1,5 +1,3 @@
-using EtcdHa.Tests.Engine;
-
 namespace EtcdHa.Tests.Commands;
 
 /// <summary>The snapshots that commands save into the staging folder hold every secret of the cluster.</summary>
