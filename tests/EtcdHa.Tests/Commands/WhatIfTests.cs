@@ -31,7 +31,7 @@ public sealed class WhatIfTests : CommandTest
         { "Remove-EtcdSnapshot ./other -KeepLast 1", ".old.cluster.part", "Remove what an interrupted backup left" },
         { "Remove-EtcdStaging ./other", "other", "Remove all private keys" },
         { "Remove-EtcdStaging ./other -KeepCaKey", "other", "Remove the members' private keys" },
-        { "Remove-EtcdStaging ./other -All", "other", "Remove configurations, certificates and private keys" },
+        { "Remove-EtcdStaging ./other -All", "other", "Remove configurations, certificates, private keys and safety snapshots" },
     };
 
     public static TheoryData<string, string> RemoteSteps => new()
