@@ -37,7 +37,8 @@ internal static class BootstrapRule
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsAimedAt(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
-            ? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
+            ? NextStartRule.DataUnavailable(lost.HostName, facts.Topology, lost.Member, lost.Etcd)
+                ?? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
             : null;
     }
 
