@@ -44,6 +44,7 @@ internal static class TopologyTopic
         Fields("THE CLUSTER", schema.RootElement);
         Fields("A MEMBER", types.GetProperty("member"));
         Fields("KUBELET, OF THE CLUSTER OR OF A MEMBER", types.GetProperty("kubelet"));
+        Fields("THE BACKUP SCHEDULE", types.GetProperty("backupSchedule"));
         Fields("SSH, OF THE CLUSTER OR OF A MEMBER", types.GetProperty("ssh"));
         Fields("SSH, OF A MEMBER ONLY", types.GetProperty("sshTarget"));
         return topic.ToString();

@@ -40,6 +40,7 @@ internal static class TopologyStore
         {
             Path = path,
             Ssh = AbsoluteOptions(topology.Ssh),
+            ControlPlane = topology.ControlPlane?.Select(AbsoluteTarget).ToArray(),
             Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : AbsoluteTarget(m.SshTarget) })],
         };
     }

@@ -89,6 +89,6 @@ internal sealed record MoveAsideStep(string DataDirectory, string LogDirectory) 
 internal sealed record UnitStep(string Unit, IReadOnlyList<string> ConfiguredBy, string Argument) : HostStep
 {
     public override string Action => "Restart unit";
-    public override StepEffect Effect => StepEffect.RestartsKubelet;
+    public override StepEffect Effect { get; init; } = StepEffect.RestartsKubelet;
     public override string Target => Unit;
 }

@@ -88,7 +88,8 @@ internal sealed class PlanBuilder(
             _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
             { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
                 => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} run, quorum {(members / 2) + 1}",
-            { Step: UnitStep } when isRunning => $"etcd on {name} goes on while the kubelet restarts",
+            { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
+                => $"etcd on {name} goes on while the kubelet restarts",
             { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdPlanPhase.Files && IsCertificate(change.Path)
                 => $"etcd on {name} reads it at its next handshake, without a restart",
             _ => "",

@@ -16,6 +16,8 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
     private readonly string _manifest = FoundingFlags.Keep(
         look.Site.Topology, EtcdManifest.Write(look.Site.Topology, look.Member), look.Etcd.Manifest);
 
+    public MemberLook Look => look;
+
     private string Running => $"running as {look.Member.Name} on {_site.Topology.DataDirectory}";
 
     public EtcdDifference Row(

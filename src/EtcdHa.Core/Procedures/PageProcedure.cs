@@ -11,6 +11,7 @@ internal static class PageProcedure
     [
         new KubeletPhase(),     // Configure the kubelet to be a service manager for etcd.
         new FilesPhase(),       // Copy certificates and kubeadm configs.
+        new BackupTimerPhase(), // Not in the kubeadm guide.
         new StaticPodPhase(),   // Create the static pod manifests.
     ];
 

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Reporting;
 internal sealed record ClusterReport
 {
     /// <summary>The second number grows when keys are added, the first when one is removed or means something else.</summary>
-    public const string CurrentVersion = "1.2";
+    public const string CurrentVersion = "1.3";
 
     public string SchemaVersion { get; } = CurrentVersion;
     public required ReportOrigin Origin { get; init; }
@@ -34,6 +34,7 @@ internal sealed record ReportSummary
     public required string? PendingProblem { get; init; }
     public required ReportExpiry? FirstExpiry { get; init; }
     public required IReadOnlyList<ReportFinding> Findings { get; init; }
+    public required IReadOnlyList<string> Notes { get; init; }
 }
 
 internal sealed record ReportExpiry(DateTimeOffset NotAfter, int Days, string Certificate, string Member);

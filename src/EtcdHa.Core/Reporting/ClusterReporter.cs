@@ -10,6 +10,9 @@ namespace EtcdHa.Core.Reporting;
 /// <summary>Makes reports: looks at every host, asks every endpoint, and compares with the topology. Changes nothing.</summary>
 internal sealed class ClusterReporter(ClusterHosts hosts, IClusterHealth health, int throttleLimit, TimeProvider clock)
 {
+    /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
+    public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
+
     /// <param name="askHealth">Asks the endpoints; null: they are not asked.</param>
     /// <param name="events">Told what happens; a host that cannot be looked at is told to <see cref="RunEvents.HostFailed"/>, and the
     /// report says why.</param>
@@ -30,6 +33,7 @@ internal sealed class ClusterReporter(ClusterHosts hosts, IClusterHealth health,
             new ReportMaterial(request.Topology, seen, rows, origin with { CreatedAt = clock.GetUtcNow() })
             {
                 HealthProblem = healthProblem,
+                ControlPlane = ControlPlane,
                 Pending = pending,
                 PendingProblem = problem,
                 Run = run,

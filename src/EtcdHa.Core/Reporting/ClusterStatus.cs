@@ -15,10 +15,12 @@ internal static class ClusterStatus
     /// <param name="certificateNotAfter">When the first certificate ends that is not in the members' health; null: not known.</param>
     /// <param name="backups">Other clusters' may be among them.</param>
     /// <param name="schedule">How the backups go that the hosts take; null: they take none, or were not asked.</param>
+    /// <param name="controlPlane">The API servers' certificates; null: they were not checked.</param>
     public static EtcdClusterStatus Of(
         EtcdQuorum quorum, DateTimeOffset? certificateNotAfter, IEnumerable<EtcdBackup> backups, DateTimeOffset now,
-        EtcdBackupSchedule? schedule = null)
+        EtcdBackupSchedule? schedule = null, IReadOnlyList<ControlPlaneCheck>? controlPlane = null)
     {
+        controlPlane ??= [];
         EtcdEndpointHealth[] health =
         [
             .. quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()
@@ -49,6 +51,7 @@ internal static class ClusterStatus
             .. schedule is { State: not EtcdBackupScheduleState.Ok }
                 ? [$"its backups by schedule are {schedule.State}: {schedule.Reason}"] : Array.Empty<string>(),
             .. end < now + CertificateReview.Month ? [$"a certificate ends {ReportText.Moment(end.Value)} UTC"] : Array.Empty<string>(),
+            .. controlPlane.SelectMany(host => host.Findings).Select(finding => $"{finding.Member}: {finding.Text}"),
         ];
         EtcdClusterState state = StateOf(quorum, alarms.Length > 0, problems.Length > 0);
         return new EtcdClusterStatus
@@ -60,7 +63,9 @@ internal static class ClusterStatus
             DbSize = fullest?.Size,
             DbSizeQuota = fullest?.Quota,
             Lag = lag,
-            CertificateNotAfter = end,
+            CertificateNotAfter = controlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter).Append(end).Min(),
+            IsControlPlaneChecked = controlPlane.Count > 0 && controlPlane.All(host => host.Failure is null),
+            Notes = If(quorum.Topology.ControlPlaneHosts().Count == 0, ControlPlaneRules.NotListed),
             VerifiedBackup = backups.Where(b => b.IsVerified && b.ClusterId is not null && b.ClusterId == IdOf(quorum))
                 .Max(b => (DateTimeOffset?)b.Time),
             BackupSchedule = schedule,

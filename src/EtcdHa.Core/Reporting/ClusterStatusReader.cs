@@ -10,12 +10,13 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Reporting;
 
 /// <summary>Asks clusters how they are, each by itself: what one does, or does not do, is never another's.</summary>
-/// <param name="connector">The way to the members' ports through their hosts, whose connections end with their cluster's answer; null:
-/// directly, and no host is logged in to.</param>
+/// <param name="connector">Connects to hosts. The connections end with their cluster's answer.</param>
+/// <param name="throughSsh">True: the members' ports are reached through their hosts.</param>
 /// <param name="backups">Where each cluster's newest verified backup is looked for.</param>
 /// <param name="time">Allowed for a cluster.</param>
 internal sealed class ClusterStatusReader(
-    ISshConnector? connector, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time, TimeProvider clock)
+    ISshConnector connector, bool throughSsh, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time,
+    TimeProvider clock)
 {
     /// <summary>Asks one; whatever goes wrong is a row that says so.</summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
@@ -32,7 +33,7 @@ internal sealed class ClusterStatusReader(
             return Judge(stagingPath, ClusterStatus.Nothing(topology, e switch
             {
                 OperationCanceledException => string.Create(CultureInfo.InvariantCulture, $"no answer within {time.TotalSeconds} s"),
-                EtcdCertificateException { ErrorId: "ClientCertificateMissing" } when connector is null
+                EtcdCertificateException { ErrorId: "ClientCertificateMissing" } when !throughSsh
                     => $"{e.Message} With -ThroughSsh that of a member's host is used",
                 _ => e.Message.ReplaceLineEndings(" "),
             }));
@@ -40,17 +41,22 @@ internal sealed class ClusterStatusReader(
     }
 
     private EtcdClusterStatus Judge(
-        string stagingPath, EtcdQuorum quorum, DateTimeOffset? certificateNotAfter = null, EtcdBackupSchedule? schedule = null)
-        => ClusterStatus.Of(quorum, certificateNotAfter, backups, clock.GetUtcNow(), schedule) with { StagingPath = stagingPath };
+        string stagingPath, EtcdQuorum quorum, DateTimeOffset? certificateNotAfter = null, EtcdBackupSchedule? schedule = null,
+        IReadOnlyList<ControlPlaneCheck>? controlPlane = null)
+        => ClusterStatus.Of(quorum, certificateNotAfter, backups, clock.GetUtcNow(), schedule, controlPlane) with
+        {
+            StagingPath = stagingPath,
+        };
 
     private async Task<EtcdClusterStatus> AskAsync(
         EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
-        topology = StagedTopology.Resolve(topology, stagingPath);
+        topology = RecordedSettings.Apply(StagedTopology.Resolve(topology, stagingPath), stagingPath);
         using var connections = new SshConnectionPool();
-        ISshConnector? through = connector is null ? null : connections.Through(_ => connector);
-        await using ClusterHosts? hosts = through is null ? null : new(through, member => targets.Resolve(member, topology));
-        var probe = new HealthProbe(new EtcdHealthClient(), through, targets);
+        ISshConnector pooled = connections.Through(_ => connector);
+        await using var allHosts = new ClusterHosts(pooled, member => targets.Resolve(member, topology));
+        ClusterHosts? hosts = throughSsh ? allHosts : null;
+        var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
 
         // One that hangs takes all of its time, and after it one that the topology does not have may, too.
         TimeSpan memberTime = time * 0.4;
@@ -58,12 +64,20 @@ internal sealed class ClusterStatusReader(
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ClusterView> looking = new ClusterWatch(topology, health, hosts, clock, memberTime).LookAsync([], cancellationToken);
         Task<DateTimeOffset?> ending = health.FirstCertificateEndAsync(topology, patience.Token);
-        Task<EtcdBackupSchedule?> saving = ScheduleAsync(topology, hosts, patience.Token);
+
+        // What the topology declares gets most of the time, because a host that is not checked makes the cluster Degraded.
+        TimeSpan hostTime = time * 0.8;
+        using var hostLimit = new CancellationTokenSource(hostTime);
+        Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null
+            ? ScheduleAsync(topology, hosts, patience.Token, cancellationToken)
+            : ScheduleAsync(topology, allHosts, hostLimit.Token, cancellationToken);
+        Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
+            ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
         // The port between members is often closed to others, and what is sent there lost; a host may be down.
         await Task.WhenAny(looking);
         patience.CancelAfter(time * 0.1);
-        await Task.WhenAll(looking, ending, saving);
+        await Task.WhenAll(looking, ending, saving, controlPlane);
         EtcdQuorum quorum = (await looking).Quorum;
         EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving)];
         if (serving.Length > 0 && serving.All(m => m.Health?.Warning.Length > 0))
@@ -74,19 +88,15 @@ internal sealed class ClusterStatusReader(
                     + $"if it is yours, set clusterId: {quorum.ClusterId} in the topology");
         }
 
-        return Judge(stagingPath, quorum, await ending, await saving);
+        return Judge(stagingPath, quorum, await ending, await saving, await controlPlane);
     }
 
-    private async Task<EtcdBackupSchedule?> ScheduleAsync(EtcdTopology topology, ClusterHosts? hosts, CancellationToken patience)
+    // Hosts may have timers that were registered before topologies had a schedule.
+    private async Task<EtcdBackupSchedule?> ScheduleAsync(
+        EtcdTopology topology, ClusterHosts? hosts, CancellationToken patience, CancellationToken cancellationToken)
     {
-        try
-        {
-            EtcdBackupSchedule? schedule = hosts is null ? null : await BackupSchedule.LookAsync(topology, hosts, clock, patience);
-            return schedule?.Hosts.Any(h => h.Interval is not null) == true ? schedule : null;
-        }
-        catch (OperationCanceledException)
-        {
-            return null;
-        }
+        EtcdBackupSchedule? schedule =
+            hosts is null ? null : await BackupSchedule.LookAsync(topology, hosts, clock, cancellationToken, patience);
+        return topology.BackupSchedule is not null || schedule?.Interval is not null ? schedule : null;
     }
 }

@@ -6,6 +6,9 @@ internal sealed record ReportMaterial(
     /// <summary>Why the endpoints were not asked; null when they were.</summary>
     public string? HealthProblem { get; init; }
 
+    /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
+    public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
+
     /// <summary>What is still to be done, as a plan made now says; null when none could be made.</summary>
     public EtcdPlan? Pending { get; init; }
 

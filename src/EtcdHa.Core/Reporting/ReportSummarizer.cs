@@ -1,4 +1,5 @@
 using EtcdHa.Core.Pki;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Reporting;
 
@@ -24,18 +25,26 @@ internal static class ReportSummarizer
             Restarts = done?.Count(s => s.Step.RestartsUnit is not null),
             PendingChanges = material.Pending?.Steps.Count,
             PendingProblem = material.PendingProblem,
-            FirstExpiry = FirstExpiry(report),
+            FirstExpiry = FirstExpiry(report, material),
             Findings = [.. Findings(report, material).OrderBy(f => f.Severity)],
+            Notes = material.ControlPlane.Count == 0 ? [ControlPlaneRules.NotListed] : [],
         };
     }
 
     /// <summary>Whole days until a certificate ends; negative when it has ended.</summary>
-    internal static int DaysLeft(ReportCertificate certificate, ReportOrigin origin)
-        => (int)Math.Floor((certificate.NotAfter - origin.CreatedAt).TotalDays);
+    internal static int DaysLeft(ReportCertificate certificate, ReportOrigin origin) => DaysLeft(certificate.NotAfter, origin);
 
-    private static ReportExpiry? FirstExpiry(ClusterReport report) => report.Certificates.MinBy(c => c.NotAfter) is { } first
-        ? new ReportExpiry(first.NotAfter, DaysLeft(first, report.Origin), first.Name, first.Member)
-        : null;
+    private static int DaysLeft(DateTimeOffset notAfter, ReportOrigin origin) => (int)Math.Floor((notAfter - origin.CreatedAt).TotalDays);
+
+    private static ReportExpiry? FirstExpiry(ClusterReport report, ReportMaterial material)
+    {
+        IEnumerable<ReportExpiry> ofApiServers = material.ControlPlane.SelectMany(
+            host => host.Certificates.Where(c => c.NotAfter is not null).Select(c => Expiry(c.NotAfter!.Value, c.Name, host.Host)));
+        return report.Certificates.Select(c => Expiry(c.NotAfter, c.Name, c.Member)).Concat(ofApiServers).MinBy(e => e.NotAfter);
+
+        ReportExpiry Expiry(DateTimeOffset notAfter, string name, string where)
+            => new(notAfter, DaysLeft(notAfter, report.Origin), name, where);
+    }
 
     private static IEnumerable<ReportFinding> Findings(ClusterReport report, ReportMaterial material)
     {
@@ -87,7 +96,8 @@ internal static class ReportSummarizer
             yield return new(ReportSeverity.Problem, file.Member, $"{file.Path}: {string.Join("; ", file.Findings)}");
         }
 
-        foreach (ReportFinding finding in Certificates(report).Concat(Differences(report)))
+        IEnumerable<ReportFinding> ofControlPlane = material.ControlPlane.SelectMany(host => host.Findings);
+        foreach (ReportFinding finding in Certificates(report).Concat(ofControlPlane).Concat(Differences(report)))
         {
             yield return finding;
         }

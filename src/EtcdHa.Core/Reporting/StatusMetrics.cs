@@ -19,6 +19,7 @@ internal static class StatusMetrics
         ("db_quota_bytes", "Quota of that database.", s => s.DbSizeQuota),
         ("lag_entries", "Entries that the member furthest behind has not applied.", s => s.Lag),
         ("certificate_end_timestamp_seconds", "When the first certificate ends.", s => s.CertificateNotAfter?.ToUnixTimeSeconds()),
+        ("control_plane_checked", "1 if the certificates of all API servers were checked.", s => s.IsControlPlaneChecked ? 1 : 0),
         ("verified_backup_timestamp_seconds", "When the newest verified backup was taken.", s => s.VerifiedBackup?.ToUnixTimeSeconds()),
         ("checked_timestamp_seconds", "When the cluster was asked.", s => s.Time.ToUnixTimeSeconds()),
     ];

@@ -27,6 +27,7 @@ internal static class StatusReport
         [
             $"{sorted.Length} clusters: {Counts(sorted)}",
             .. sorted.Where(s => s.State != EtcdClusterState.Ok).SelectMany(s => Problems(s).Prepend(Headline(s))),
+            .. Notes(sorted),
         ];
     }
 
@@ -75,10 +76,12 @@ internal static class StatusReport
             s.DbSizeQuota,
             s.Lag,
             s.CertificateNotAfter,
+            s.IsControlPlaneChecked,
             s.VerifiedBackup,
             BackupSchedule = s.BackupSchedule?.State,
             Alarms = Alarms(s),
             PendingMembers = s.Quorum.IsListKnown ? s.PendingMembers : null,
+            s.Notes,
             s.Time,
         }),
     }).TrimEnd();
@@ -100,11 +103,16 @@ internal static class StatusReport
         [
             $"ETCD {verdict} - {text.Replace('|', '/')} | {string.Join(' ', figures)}",
             .. clusters.Where(s => clusters.Length > 1 && s.State != EtcdClusterState.Ok).Select(s => Sentence(s).Replace('|', '/')),
+            .. Notes(clusters).Select(note => note.Replace('|', '/')),
         ];
     }
 
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
+
+    // Each note once, however many clusters have it.
+    private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
+        .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 
     private static string Counts(EtcdClusterStatus[] clusters)
         => string.Join(", ", clusters.GroupBy(s => s.State).Select(g => $"{g.Count()} {g.Key}"));
@@ -131,6 +139,7 @@ internal static class StatusReport
             .. Fact("certificates", cluster.CertificateNotAfter, end => $"the first ends {ReportText.Day(end)}"),
             .. Fact("backup", cluster.VerifiedBackup, time => $"verified, of {ReportText.Moment(time)}"),
             .. Fact("advisories", cluster.Advisories.Count is > 0 and var n ? n : (int?)null, n => $"{n} for the versions that run"),
+            .. cluster.Notes.Select(note => $"    note: {note}"),
         ];
     }
 

@@ -339,12 +339,12 @@ internal sealed class AuthorityRotation(
             return;
         }
 
-        HostQuery<bool> isOlder = ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, RotationFiles.OfApiServer);
+        HostQuery<bool> isOlder = ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, _files.OfApiServer);
         foreach (HostSession session in clients.Select(c => c.Session))
         {
             if (await session.AskAsync(isOlder, cancellationToken))
             {
-                throw new EtcdHostException("ApiServerNotRestarted", session.HostName, RotationFiles.OfApiServer)
+                throw new EtcdHostException("ApiServerNotRestarted", session.HostName, _files.OfApiServer)
                 {
                     Subject = session.HostName,
                 };
@@ -358,9 +358,9 @@ internal sealed class AuthorityRotation(
         foreach (ClientRenewal client in clients)
         {
             string host = client.Session.HostName;
-            if (!await _files.AreOwnAsync(client.Session, RotationFiles.OfApiServer, cancellationToken))
+            if (!await _files.AreOwnAsync(client.Session, _files.OfApiServer, cancellationToken))
             {
-                throw new EtcdHostException("ClientAuthorityDiffers", host, RotationFiles.OfApiServer) { Subject = host };
+                throw new EtcdHostException("ClientAuthorityDiffers", host, _files.OfApiServer) { Subject = host };
             }
 
             // A member's host has the client certificate that was made for it; elsewhere the first one's is as good.

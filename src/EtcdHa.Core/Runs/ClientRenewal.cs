@@ -17,13 +17,17 @@ internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
     : IAsyncDisposable
 {
-    private const string Directory = EtcdTopology.DefaultCertificatesDirectory;
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
     private readonly StagingFolder _folder = new(stagingPath);
     private EtcdFoundCertificate? _old;
 
     public HostSession Session => session;
+
+    private string Directory => topology.ControlPlaneCertificatesDirectory;
+
+    /// <summary>Whether the certificate that <see cref="LookAsync"/> found is invalid or expires within a time.</summary>
+    public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
     /// <summary>Looks at what the host has. Touches nothing.</summary>
     /// <param name="mustBeOurs">True: an API server is refused that reads other files than those which are brought.</param>

@@ -22,6 +22,9 @@ internal sealed class ClusterInstaller(
     /// <summary>True where a member that starts gets the others' data first, and answers nobody meanwhile.</summary>
     public bool GetsData { get; init; }
 
+    /// <summary>False when the caller takes the first scheduled backup of a cluster that this run starts.</summary>
+    public bool TakesFirstBackup { get; init; } = true;
+
     /// <summary>What else is to be done once the members were started, before their health is waited for.</summary>
     public Func<CancellationToken, Task> Started { get; init; } = _ => Task.CompletedTask;
 
@@ -102,6 +105,13 @@ internal sealed class ClusterInstaller(
         else if (!plan.IsEmpty && planned.Looks.Any(look => look.Etcd is { MayRun: false, DataIds: not null }))
         {
             await CompareDataAsync(run.Topology, events, cancellationToken);
+        }
+
+        bool hasStartedCluster = !plan.Hosts.Any(h => h.IsEtcdRunning) && request.Members.Count > run.Topology.Members.Count / 2;
+        if (TakesFirstBackup && why.Length == 0 && hasStartedCluster && !plan.IsEmpty && run.Topology.BackupSchedule is not null)
+        {
+            await new BackupSchedule(run.Topology, request.StagingPath, hosts, settings.ThrottleLimit, events)
+                .TakeFirstBackupAsync([.. request.Members.Where(m => IsRight(run, m))], cancellationToken);
         }
 
         string reason = wrong.Length > 0 ? "not every file is as wanted" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "";

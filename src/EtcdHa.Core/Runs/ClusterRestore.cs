@@ -43,6 +43,8 @@ internal sealed class ClusterRestore(
     /// <summary>The file that all members' data is made of, on each host.</summary>
     private string KeptPath => UnixPath.Join(RestoreMark.Folder(_wanted), "snapshot.db");
 
+    private BackupSchedule Backups => new(_wanted, request.StagingPath, hosts, settings.ThrottleLimit, events);
+
     /// <summary>The members whose hosts are there.</summary>
     private EtcdMember[] Members => [.. request.Topology.Members.Where(m => _found.ContainsKey(m.Name))];
 
@@ -150,6 +152,13 @@ internal sealed class ClusterRestore(
         long written = hadStarted && result is { RestoredRevision: { } restored }
             ? result.Revision - restored - (result.Revision >= revisions.First ? revisions.RaiseOf(source.Content?.Revision ?? restored) : 0)
             : 0;
+
+        // The backup comes last, because it writes its record to etcd.
+        if (result is not null && _wanted.BackupSchedule is not null)
+        {
+            await Backups.TakeFirstBackupAsync(Members, cancellationToken);
+        }
+
         return written > 0 ? throw new EtcdClusterException("RestoreAlreadyFinished", _wanted, written) { Subject = _wanted } : result;
     }
 
@@ -341,7 +350,12 @@ internal sealed class ClusterRestore(
         }
 
         Staged(_wanted);
-        var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock) { Started = DisarmAsync };
+        _wanted = await Backups.AdoptAsync(_wanted, Members, cancellationToken);
+        var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock)
+        {
+            Started = DisarmAsync,
+            TakesFirstBackup = false,
+        };
         EtcdRun? run = await installer.InstallAsync(
             request with { Topology = _wanted, Members = Members }, _ => Task.FromResult(true), checkHosts: false, _failures.Events,
             error => _failures.Events.HostFailed(Members[0], error), cancellationToken);

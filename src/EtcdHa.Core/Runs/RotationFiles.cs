@@ -14,8 +14,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     public string OfMember { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
 
     /// <summary>The CAs by which an API server trusts members.</summary>
-    public static string OfApiServer { get; } =
-        UnixPath.Join(EtcdTopology.DefaultCertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
+    public string OfApiServer { get; } =
+        UnixPath.Join(topology.ControlPlaneCertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
 
     /// <summary>A file's text; empty when it is not there.</summary>
     public static Task<string> ReadAsync(HostSession session, string path, CancellationToken cancellationToken)

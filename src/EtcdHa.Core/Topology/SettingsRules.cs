@@ -15,6 +15,8 @@ internal static partial class SettingsRules
         KubeadmApiVersion = KubeadmApiVersions.Of(topology),
         DataDirectory = CanonicalPath("data directory", topology.DataDirectory),
         CertificatesDirectory = CanonicalPath("certificates directory", topology.CertificatesDirectory),
+        ControlPlaneCertificatesDirectory =
+            CanonicalPath("control plane certificates directory", topology.ControlPlaneCertificatesDirectory),
     };
 
     /// <summary>Checks a topology in canonical form.</summary>
@@ -31,6 +33,8 @@ internal static partial class SettingsRules
         MemberRules.CheckPort("the topology", "metrics", topology.MetricsPort);
         MemberRules.CheckPort("the topology", "SSH", topology.Ssh.Port);
         MemberRules.CheckTimeout(topology.Ssh.ConnectTimeout, "the topology");
+        ControlPlaneRules.Check(topology);
+        BackupScheduleRules.Check(topology.BackupSchedule);
         CheckHealthCheckTimeout(topology.HealthCheckTimeout);
     }
 

@@ -9,7 +9,8 @@ internal static class TopologyFileFields
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
         "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "serverCertSANs", "peerCertSANs",
         "caKeyHost", "kubelet", "throughSsh",
-        "extraArgs", "extraEnvs", "ssh", "members",
+        "extraArgs", "extraEnvs", "ssh",
+        "controlPlane", "controlPlaneCertificatesDir", "backupSchedule", "members",
     ];
 
     public static readonly string[] Member =
@@ -17,6 +18,8 @@ internal static class TopologyFileFields
         "name", "address", "dnsName", "ssh", "clientPort", "peerPort", "metricsPort", "serverCertSANs", "peerCertSANs", "extraArgs",
         "extraEnvs", "kubelet",
     ];
+
+    public static readonly string[] BackupSchedule = ["interval", "keepLast"];
 
     public static readonly string[] NameValue = ["name", "value"];
 

@@ -42,6 +42,9 @@ internal static class TopologyFileReader
             ExtraArgs = [.. Arguments(map)],
             ExtraEnvs = [.. Variables(map)],
             Ssh = map.Map("ssh", "ssh", TopologyFileFields.Ssh) is YamlMapReader ssh ? SshOptions(new EtcdSshSettings(), ssh) : new(),
+            ControlPlane = map.Items("controlPlane")?.Select(node => SshTarget(map, node, "control plane host")).ToArray(),
+            ControlPlaneCertificatesDirectory = map.Text("controlPlaneCertificatesDir") ?? defaults.ControlPlaneCertificatesDirectory,
+            BackupSchedule = BackupSchedule(map.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule)),
             Members = [.. map.Maps("members", "member", TopologyFileFields.Member).Select(Member)],
         };
     }
@@ -59,6 +62,16 @@ internal static class TopologyFileReader
         Kubelet = KubeletFields.Read(map),
         SshTarget = SshTarget(map),
     };
+
+    private static EtcdBackupScheduleSettings? BackupSchedule(YamlMapReader? map)
+    {
+        var defaults = new EtcdBackupScheduleSettings();
+        return map is null ? null : new()
+        {
+            Interval = map.Duration("interval") ?? defaults.Interval,
+            KeepLast = map.Number("keepLast") ?? defaults.KeepLast,
+        };
+    }
 
     // As kubeadm's v1beta4 has them, a list, or as its older versions do, a mapping.
     private static IEnumerable<EtcdNameValue> Arguments(YamlMapReader map) => map.Find("extraArgs") is YamlMap free

@@ -51,6 +51,16 @@ internal sealed class TopologyFileWriter
             SshOptions(2, topology.Ssh);
         }
 
+        SshTargets(0, "controlPlane", topology.ControlPlane);
+        string? directory = topology.ControlPlaneCertificatesDirectory.Unless(defaults.ControlPlaneCertificatesDirectory);
+        _yaml.Text(0, "controlPlaneCertificatesDir", directory);
+        if (topology.BackupSchedule is { } schedule)
+        {
+            _yaml.Line(0, "backupSchedule:");
+            _yaml.Duration(2, "interval", schedule.Interval);
+            _yaml.Number(2, "keepLast", schedule.KeepLast);
+        }
+
         _yaml.Line(0, topology.Members.Count == 0 ? "members: []" : "members:");
         foreach (EtcdMember member in topology.Members)
         {
@@ -95,14 +105,14 @@ internal sealed class TopologyFileWriter
         SshOptions(4, target);
     }
 
-    private void JumpHosts(int column, IReadOnlyList<EtcdSshTarget>? hosts)
+    private void SshTargets(int column, string key, IReadOnlyList<EtcdSshTarget>? hosts)
     {
         if (hosts is null)
         {
             return;
         }
 
-        _yaml.Line(column, hosts.Count == 0 ? "jumpHost: []" : "jumpHost:");
+        _yaml.Line(column, hosts.Count == 0 ? $"{key}: []" : $"{key}:");
         foreach (EtcdSshTarget host in hosts.Select(TopologySecrets.Without))
         {
             if (IsPlainText(host))
@@ -131,7 +141,7 @@ internal sealed class TopologyFileWriter
         _yaml.Duration(column, "connectTimeout", ssh.ConnectTimeout);
         _yaml.Duration(column, "commandTimeout", ssh.CommandTimeout);
         _yaml.Text(column, "sudoMode", ssh.SudoMode?.ToString());
-        JumpHosts(column, ssh.JumpHost);
+        SshTargets(column, "jumpHost", ssh.JumpHost);
         _yaml.Flag(column, "allowWeakAlgorithms", ssh.AllowWeakAlgorithms);
         _yaml.Text(column, "configFile", target?.ConfigFile);
     }

@@ -5,7 +5,8 @@ internal static class TopologySecrets
 {
     /// <summary>Tells whether any target of a topology holds a password or passphrase.</summary>
     public static bool AreIn(EtcdTopology topology)
-        => topology.Members.Any(m => m.SshTarget is EtcdSshTarget target && AreIn(target)) || (topology.Ssh.JumpHost ?? []).Any(AreIn);
+        => topology.Members.Any(m => m.SshTarget is EtcdSshTarget target && AreIn(target)) || (topology.Ssh.JumpHost ?? []).Any(AreIn)
+            || topology.ControlPlaneHosts().Any(AreIn);
 
     /// <summary>The same target without its secrets; its jump hosts keep theirs.</summary>
     internal static EtcdSshTarget Without(EtcdSshTarget target)

@@ -39,4 +39,7 @@ public enum EtcdDifferenceKind
 
     /// <summary>The running cluster: its members, their names, peer URLs and IDs, or that one does not answer.</summary>
     Membership,
+
+    /// <summary>The backup timer or its script: missing, stopped, or different from the topology's schedule.</summary>
+    BackupSchedule,
 }

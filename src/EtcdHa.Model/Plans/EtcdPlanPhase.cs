@@ -12,6 +12,9 @@ public enum EtcdPlanPhase
     /// <summary>kubeadmcfg.yaml and the pki tree.</summary>
     Files,
 
+    /// <summary>The script and the systemd timer of the topology's backup schedule.</summary>
+    BackupTimer,
+
     /// <summary>Data directory and manifest; etcd starts.</summary>
     StaticPod,
 }

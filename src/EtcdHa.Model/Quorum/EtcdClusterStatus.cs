@@ -45,9 +45,12 @@ public sealed record EtcdClusterStatus
     /// <summary>How many entries the member that is furthest behind has not applied; null when nobody told.</summary>
     public ulong? Lag { get; init; }
 
-    /// <summary>When the first certificate ends, UTC: of the CA and of those that the members show clients and each other.
-    /// <c>Get-EtcdCertificate</c> shows all. Null when it could not be told.</summary>
+    /// <summary>When the first certificate ends, UTC: of the CA, of the API servers, and of those that the members show clients and each
+    /// other. <c>Get-EtcdCertificate</c> shows all. Null when it could not be told.</summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
+
+    /// <summary>True when the topology lists control plane hosts and the API server's certificate was checked on each.</summary>
+    public bool IsControlPlaneChecked { get; init; }
 
     /// <summary>When the newest verified backup was taken, UTC; null when there is none, or no folder was named.</summary>
     public DateTimeOffset? VerifiedBackup { get; init; }
@@ -66,6 +69,9 @@ public sealed record EtcdClusterStatus
 
     /// <summary>The problems in one line; empty when there is none.</summary>
     public string Reason => string.Join("; ", Problems);
+
+    /// <summary>What the status does not cover. A note does not change <see cref="State"/>.</summary>
+    public IReadOnlyList<string> Notes { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>When it was asked, UTC.</summary>
     public required DateTimeOffset Time { get; init; }

@@ -15,6 +15,6 @@ public enum EtcdBackupScheduleState
     /// <summary>No backup is newer than two periods.</summary>
     Stale,
 
-    /// <summary>A host takes no backups: the leader's data would not be saved there.</summary>
+    /// <summary>A host has no running backup timer.</summary>
     Missing,
 }

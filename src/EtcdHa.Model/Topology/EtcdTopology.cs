@@ -109,6 +109,16 @@ public sealed record EtcdTopology
     /// <summary>SSH settings of members whose target names none; its host name is not used.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
 
+    /// <summary>The control plane hosts, whose API servers use this cluster. <c>Copy-EtcdClientFiles</c> adds the hosts that it copies to.
+    /// Null: the hosts that the staging folder has recorded, if any.</summary>
+    public IReadOnlyList<EtcdSshTarget>? ControlPlane { get; init => field = IndexedList.Of(value); }
+
+    /// <summary>Certificates directory on the control plane hosts, absolute.</summary>
+    public string ControlPlaneCertificatesDirectory { get; init; } = DefaultCertificatesDirectory;
+
+    /// <summary>The schedule of the backups that the hosts take. Null: the schedule that the staging folder has recorded, if any.</summary>
+    public EtcdBackupScheduleSettings? BackupSchedule { get; init; }
+
     /// <summary>True if <see cref="CaKeyHost"/> names the member.</summary>
     /// <param name="member">A member of this topology.</param>
     public bool HoldsCaKey(EtcdMember member) => CaKeyHost is not (null or NoCaKeyHost) && CaKeyHost == member?.Name;

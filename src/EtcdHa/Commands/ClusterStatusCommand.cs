@@ -63,7 +63,7 @@ public abstract class ClusterStatusCommand : SshCommand
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.Through(hops => SshParameters.Connector(pipeline, hops));
         ClusterStatusReader ReaderOf(EtcdTopology topology) => new(
-            ThroughSsh || topology.ThroughSsh ? ssh : null, Targets, backups, TimeSpan.FromSeconds(TimeoutSec), TimeProvider.System);
+            ssh, ThroughSsh || topology.ThroughSsh, Targets, backups, TimeSpan.FromSeconds(TimeoutSec), TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Asking clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
             async (cluster, _, token) => tell(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),

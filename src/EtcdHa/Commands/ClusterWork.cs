@@ -8,6 +8,7 @@ using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Remote;
+using EtcdHa.Core.Reporting;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
@@ -197,12 +198,13 @@ internal sealed class ClusterWork(
         => new(topology, members, Hosts, health, throttleLimit, Events, TimeProvider.System);
 
     /// <summary>The backups that the hosts take by themselves.</summary>
-    public BackupSchedule Backups() => new(topology, Hosts, throttleLimit, Events);
+    public BackupSchedule Backups() => new(topology, stagingPath, Hosts, throttleLimit, Events);
 
     /// <summary>Writes how they go.</summary>
-    public async Task WriteBackupScheduleAsync(CancellationToken cancellationToken)
+    /// <param name="current">The topology with the schedule that is recorded now.</param>
+    public async Task WriteBackupScheduleAsync(EtcdTopology current, CancellationToken cancellationToken)
     {
-        EtcdBackupSchedule schedule = await BackupSchedule.LookAsync(topology, Hosts, TimeProvider.System, cancellationToken);
+        EtcdBackupSchedule schedule = await BackupSchedule.LookAsync(current, Hosts, TimeProvider.System, cancellationToken);
         pipeline.WriteObject(schedule with { StagingPath = stagingPath });
     }
 
@@ -315,6 +317,14 @@ internal sealed class ClusterWork(
         _parent.Complete();
         await Hosts.DisposeAsync();
     }
+
+    /// <summary>Checks the API servers' certificates on the control plane hosts.</summary>
+    public Task<IReadOnlyList<ControlPlaneCheck>> CheckControlPlaneAsync(CancellationToken cancellationToken)
+        => ControlPlaneCheck.RunAsync(topology, connector, targets, TimeSpan.FromSeconds(30), DateTimeOffset.UtcNow, cancellationToken);
+
+    /// <summary>The member whose client certificate a control plane host gets. A member's own host keeps that member's.</summary>
+    public EtcdMember ClientMemberFor(HostSession controlPlane)
+        => topology.Members.FirstOrDefault(m => Hosts.NameOf(m) == controlPlane.HostName) ?? members[0];
 
     /// <summary>Renews the API servers' client on a host of the control plane, which is connected to now.</summary>
     public async Task<ClientRenewal> ClientRenewalAsync(

@@ -3,9 +3,11 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
@@ -19,6 +21,8 @@ namespace EtcdHa.Commands;
 /// <para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is
 /// connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -Force: its API server
 /// may use the etcd that goes with it.</para>
+/// <para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate
+/// renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file.</para>
 /// </remarks>
 /// <example>
 /// <summary>Hand the cluster to a control plane</summary>
@@ -35,7 +39,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdClientFiles))]
 public sealed class CopyEtcdClientFilesCommand : SshCommand
 {
-    private string _directory = "";
+    private readonly object _recording = new();
+    private string? _directory;
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
@@ -43,15 +48,15 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the
-    /// topology's.</summary>
-    [Parameter(Mandatory = true, Position = 0), Alias("ComputerName"), ValidateNotNullOrEmpty]
+    /// topology's. Default: the control plane hosts that the topology lists.</summary>
+    [Parameter(Position = 0), Alias("ComputerName"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's control plane hosts")]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[] SshTarget { get; set; } = [];
+    public EtcdSshTarget[]? SshTarget { get; set; }
 
-    /// <summary>The certificates directory on the control plane's hosts, absolute.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
-    public string CertificatesDirectory { get; set; } = EtcdTopology.DefaultCertificatesDirectory;
+    /// <summary>The certificates directory on the control plane's hosts, absolute. It is recorded in the topology.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's, or /etc/kubernetes/pki")]
+    public string? CertificatesDirectory { get; set; }
 
     /// <summary>Replaces an etcd CA certificate on a host that is another one.</summary>
     [Parameter]
@@ -62,7 +67,22 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected override void Begin()
-        => this.Require(CertificatesDirectory, () => _directory = ClientSteps.CertificatesDirectory(CertificatesDirectory));
+    {
+        if (CertificatesDirectory is { } directory)
+        {
+            this.Require(directory, () => _directory = ClientSteps.CertificatesDirectory(directory));
+        }
+    }
+
+    private protected override void Check(EtcdTopology topology)
+    {
+        if (SshTarget is null)
+        {
+            ControlPlaneRules.RequireHosts(topology);
+        }
+
+        ControlPlaneRules.RequireOneDirectory(topology, Hosts(topology), DirectoryOf(topology));
+    }
 
     // Asked about one host at a time, when all input is there.
     private protected override string? Effect => null;
@@ -75,13 +95,13 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        var copies = new List<(MemberWork Work, ResolvedSshTarget Target)>();
-        foreach ((MemberWork work, ResolvedSshTarget target) in members.SelectMany(w => Hosts(w).Select(t => (w, t))))
+        var copies = new List<(MemberWork Work, EtcdSshTarget Host, ResolvedSshTarget Target)>();
+        foreach ((MemberWork work, EtcdSshTarget host, ResolvedSshTarget target) in members.SelectMany(Copies))
         {
             string effect = $"Copy ca.crt and the API server's client certificate of {work.Member}";
             if (await pipeline.ShouldProcessAsync(target.ToString(), effect))
             {
-                copies.Add((work, target));
+                copies.Add((work, host, target));
             }
         }
 
@@ -104,15 +124,45 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
                 var run = new HostRun(ThisRun.On(copy.Work.Topology), output.Log);
                 await using HostSession session = await HostSession.OpenAsync(
                     connector, copy.Target, run, token, output.Log);
-                output.Write(await ClientFilesCopier.CopyAsync(
-                    session, copy.Work.Topology, Read(copy.Work), _directory, Force, new StepTools(output.Log), token));
+                EtcdTopology topology = copy.Work.Topology;
+                EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
+                    session, topology, Read(copy.Work), DirectoryOf(topology), Force, new StepTools(output.Log), token);
+                output.Write(files with { Topology = Record(copy.Work, copy.Host, output.Log.Warning) });
                 await session.EndEarlierRunAsync(token);
             },
             cancellationToken);
     }
 
-    private IEnumerable<ResolvedSshTarget> Hosts(MemberWork work) =>
-        SshTarget.Select(target => Targets.Resolve(target, work.Topology)).DistinctBy(target => target.ToString());
+    private IReadOnlyList<EtcdSshTarget> Hosts(EtcdTopology topology) => SshTarget ?? topology.ControlPlaneHosts();
+
+    private string DirectoryOf(EtcdTopology topology) => _directory ?? topology.ControlPlaneCertificatesDirectory;
+
+    private IEnumerable<(MemberWork Work, EtcdSshTarget Host, ResolvedSshTarget Target)> Copies(MemberWork work) => Hosts(work.Topology)
+        .Select(host => (work, host, Target: Targets.Resolve(host, work.Topology))).DistinctBy(copy => copy.Target.ToString());
+
+    // Each host is recorded as soon as it has the files, so that an interrupted run does not lose it.
+    private EtcdTopology Record(MemberWork work, EtcdSshTarget host, Action<string> warn)
+    {
+        lock (_recording)
+        {
+            TopologyRecorder.Record(work.Topology, work.StagingPath, copy => With(copy, [host]), warn);
+        }
+
+        // All results carry the same topology, so that the next cmdlet in the pipeline sees one cluster.
+        return With(work.Topology, Hosts(work.Topology));
+
+        EtcdTopology With(EtcdTopology copy, IReadOnlyList<EtcdSshTarget> hosts)
+        {
+            copy = copy with
+            {
+                ControlPlane = copy.ControlPlane ?? work.Topology.ControlPlane,
+                ControlPlaneCertificatesDirectory = DirectoryOf(work.Topology),
+            };
+
+            // A listed host stays as each copy has it: the operator's file may use relative paths.
+            return copy.WithControlPlaneHosts(hosts.Where(h => SshTarget is not null || copy.FindControlPlaneHost(h) is null));
+        }
+    }
 
     private static StagedClient Read(MemberWork work)
         => StagedMember.ReadClient(work.StagingPath, work.Topology, work.Member, DateTimeOffset.UtcNow);

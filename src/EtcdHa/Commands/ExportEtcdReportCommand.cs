@@ -138,7 +138,11 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
         HealthProbe probe = cluster.Probe();
         await using ClusterHealth health = cluster.Health();
-        ClusterReport report = await new ClusterReporter(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System).MakeAsync(
+        var reporter = new ClusterReporter(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System)
+        {
+            ControlPlane = await cluster.CheckControlPlaneAsync(cancellationToken),
+        };
+        ClusterReport report = await reporter.MakeAsync(
             request,
             run,
             credentials is null ? null : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, AnswerTime), token),

@@ -28,6 +28,6 @@ public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
     {
         // The newest backup may be on any host.
         cluster.RequireWhole(MyInvocation.MyCommand.Name);
-        return cluster.WriteBackupScheduleAsync(cancellationToken);
+        return cluster.WriteBackupScheduleAsync(cluster.Topology, cancellationToken);
     }
 }

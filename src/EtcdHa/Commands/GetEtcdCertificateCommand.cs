@@ -5,6 +5,7 @@ using EtcdHa.Core.Hosts.Certificates;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -14,8 +15,10 @@ namespace EtcdHa.Commands;
 /// the members serve it.</summary>
 /// <remarks>
 /// <para>One row a certificate and place, what ends first at the top. Files are those of the page's lists, or those etcd was told to use;
-/// with -ControlPlane also those that API servers use for etcd. What a member serves is seen by connecting to its client port and its peer
-/// port, through its host's SSH connection where they are closed to the workstation.</para>
+/// also those that API servers use for etcd. What a member serves is seen by connecting to its client port and its peer port, through its
+/// host's SSH connection where they are closed to the workstation.</para>
+/// <para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate
+/// was not checked.</para>
 /// <para>It needs neither a quorum nor a client certificate, and works when everything has expired. Private keys stay where they are: a
 /// host tells only whether one belongs to its certificate. A host that cannot be looked at is an error, a member that does not answer a
 /// row, and neither holds up the others for longer than -TimeoutSec.</para>
@@ -29,9 +32,9 @@ namespace EtcdHa.Commands;
 /// <para>Also what is missing or could not be read, as its end is not known.</para>
 /// </example>
 /// <example>
-/// <summary>With the clients on the control plane</summary>
-/// <code>$topology | Get-EtcdCertificate -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</code>
-/// <para>The API servers' client certificate and the CA they trust, too.</para>
+/// <summary>Only the control plane</summary>
+/// <code>$topology | Get-EtcdCertificate | Where-Object Source -EQ ControlPlane</code>
+/// <para>The API servers' client certificate and the CA they trust.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a nightly job in time</summary>
@@ -45,13 +48,6 @@ public sealed class GetEtcdCertificateCommand : SshCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
-
-    /// <summary>Hosts of the control plane, whose API servers' certificates for etcd are shown, too: [user@]host[:port], or what
-    /// New-EtcdSshTarget makes. Settings left out are the topology's.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
-    [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[] ControlPlane { get; set; } = [];
 
     /// <summary>Shows only certificates that end within this time, such as 30d, and those that are not right. Default: all, and Expiring is
     /// what ends within 30 days.</summary>
@@ -84,6 +80,11 @@ public sealed class GetEtcdCertificateCommand : SshCommand
         ConcurrentBag<EtcdFoundCertificate> found = [];
         Place[] places =
             [.. members.GroupBy(w => (w.Topology, w.StagingPath)).SelectMany(cluster => Places([.. cluster], review, found.Add))];
+        if (members.Any(w => w.Topology.ControlPlaneHosts().Count == 0))
+        {
+            pipeline.WriteWarning(ControlPlaneRules.NotListed);
+        }
+
         int seen = 0;
         await HostFanOut.RunAsync(
             pipeline,
@@ -140,7 +141,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
             }),
             .. members.Select(w => w.Member).Select(member => new Place(member.Name, look => look.AtMemberAsync(
                 row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !topology.ThroughSsh, found))),
-            .. ControlPlane.Select(target => new Place(target.ToString(), look => look.AtApiServerAsync(
+            .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), look => look.AtApiServerAsync(
                 row, Targets.Resolve(target, topology), found))),
         ];
     }

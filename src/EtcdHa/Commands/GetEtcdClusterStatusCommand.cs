@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using EtcdHa.Async;
 
 namespace EtcdHa.Commands;
@@ -10,10 +11,12 @@ namespace EtcdHa.Commands;
 /// it is never Ok. Reason says why, in one line.</para>
 /// <para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several
 /// minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows
-/// clients, or, where the port between members can be reached from here too (2380), one that it shows other members. With -ThroughSsh
-/// the backups count that hosts take by themselves (Get-EtcdBackupSchedule).</para>
-/// <para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is
-/// logged in to unless -ThroughSsh is given or the topology sets throughSsh.
+/// clients, or, where the port between members can be reached from here too (2380), one that it shows other members.</para>
+/// <para>If the topology has a backup schedule, missing, failing or stale backups make the cluster Degraded (Get-EtcdBackupSchedule). If it
+/// lists control plane hosts, so does an API server certificate that is invalid, expires within 30 days or could not be checked. Both
+/// checks log in to the hosts. If it lists no control plane hosts, Notes and a warning say that the certificate was not checked.</para>
+/// <para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no other
+/// login is made unless -ThroughSsh is given or the topology sets throughSsh.
 /// That is also the way to ask a cluster whose client certificate is not here, as after
 /// Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an
 /// error, and no row: -ErrorVariable tells a script.</para>
@@ -37,7 +40,24 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdClusterStatus))]
 public sealed class GetEtcdClusterStatusCommand : ClusterStatusCommand
 {
-    private protected override Task ProcessAsync(
+    private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
-        => AskAsync(members, pipeline.WriteObject, pipeline, cancellationToken);
+    {
+        ConcurrentBag<string> notes = [];
+        await AskAsync(
+            members,
+            status =>
+            {
+                pipeline.WriteObject(status);
+                status.Notes.ToList().ForEach(notes.Add);
+            },
+            pipeline,
+            cancellationToken);
+
+        // The table has no room for notes. Each note is one warning, however many clusters have it.
+        foreach (string note in notes.Distinct())
+        {
+            pipeline.WriteWarning(note);
+        }
+    }
 }

@@ -145,6 +145,7 @@ public abstract class MemberCommand : AsyncCmdlet
         // PowerShell also sets a record's properties: what was changed by hand is checked like a file.
         TopologyRules.Validate(topology);
         EtcdTopology resolved = Staging == StagingUse.None ? topology : StagedTopology.Resolve(topology, staging);
+        resolved = Staging == StagingUse.None ? resolved : RecordedSettings.Apply(resolved, staging);
         KnownTopology[] sharing = [.. _known.Where(k => k.Staging == staging)];
         if (sharing.FirstOrDefault(k => StagedTopology.AreEqual(k.Resolved, resolved)) is { } equal)
         {

@@ -147,17 +147,17 @@ public abstract class MembershipCommand : PlanCommand
         EtcdMember member = cluster.Members[0];
         await membership.FollowAsync(wanted, cancellationToken);
         cluster.FollowFile(wanted, member);
-            await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
-            if (cluster.Hosts.Guard is ClusterGuard { Request.MayFinishUpgrade: true })
-            {
-                await OperationRecord.EndAsync(cluster.Hosts, OperationKind.Upgrade, cancellationToken);
-            }
+        await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
+        if (cluster.Hosts.Guard is ClusterGuard { Request.MayFinishUpgrade: true })
+        {
+            await OperationRecord.EndAsync(cluster.Hosts, OperationKind.Upgrade, cancellationToken);
+        }
 
+        wanted = await cluster.Backups().SyncAsync(wanted, wanted.Members, cancellationToken);
         if (status != EtcdMembershipStatus.Replaced)
         {
             cluster.Pipeline.WriteWarning(
-                "API servers name the members that there were. Update-EtcdExternalConfig -ControlPlane HOST,… tells them who there is now; "
-                + "pipe the result into it.");
+                "The API servers still use the old list of members. To update them, pipe the result into Update-EtcdExternalConfig.");
         }
 
         bool hasLeft = status == EtcdMembershipStatus.Left;

@@ -183,6 +183,13 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, SshSettings, ValidateNotNull, PSDefaultValue(Help = "what ~/.ssh/config says")]
     public EtcdSshSettings Ssh { get; set; } = new();
 
+    /// <summary>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status
+    /// and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [MadeBy(typeof(NewEtcdSshTargetCommand))]
+    public EtcdSshTarget[]? ControlPlane { get; set; }
+
     /// <summary>The user to log in as on hosts whose target names none. Default: the current user.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current user")]
     public string? SshUser { get; set; }
@@ -308,6 +315,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             PeerCertSans = PeerCertSan,
             InitialClusterToken = isGenerated ? Core.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes) : InitialClusterToken,
             IsTokenGenerated = isGenerated,
+            ControlPlane = ControlPlane,
             Ssh = Ssh with
             {
                 UserName = SshUser ?? Ssh.UserName,

@@ -1,19 +1,21 @@
 using EtcdHa.Core.Quorum.Safety;
+using EtcdHa.Core.Topology;
 using EtcdHa.Core.Yaml;
 
 namespace EtcdHa.Commands;
 
 /// <summary>Has the hosts of a running cluster save its data by themselves, with a systemd timer on each.</summary>
 /// <remarks>
-/// <para>No workstation is needed for it. At each time the leader's host saves the data and checks it; the others leave it to that one.
-/// Without a leader each saves what it has. etcdctl and the client certificate are those that etcd's container and host have already. A
-/// backup that would fill the disk is not taken.</para>
+/// <para>No workstation is needed for it. At each time the leader's host saves the data, checks it, and records that in the etcd key
+/// /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no
+/// leader. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is
+/// not taken.</para>
 /// <para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They
 /// hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdSnapshot brings the newest to the workstation, as
 /// whole backups.</para>
-/// <para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now. Run it again after
-/// members were added or have another address, or to change interval and number; what is right already stays as it is. Uninstall-EtcdMember
-/// and Uninstall-EtcdCluster end it, and leave the backups.</para>
+/// <para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</para>
+/// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
+/// Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</para>
 /// </remarks>
 /// <example>
 /// <summary>Every six hours</summary>
@@ -31,11 +33,12 @@ public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
 {
     /// <summary>The time from one backup to the next. The hosts take turns within it, and each may be late by a twelfth of it.</summary>
     [Parameter, ValidateSet("15m", "30m", "1h", "2h", "3h", "4h", "6h", "8h", "12h", "24h")]
-    public string Interval { get; set; } = "6h";
+    [PSDefaultValue(Help = "the topology's, or 6h")]
+    public string? Interval { get; set; }
 
     /// <summary>How many backups stay on each host. An older one goes only once a newer one is there.</summary>
-    [Parameter, ValidateRange(1, 1000)]
-    public int KeepLast { get; set; } = 8;
+    [Parameter, ValidateRange(1, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "the topology's, or 8")]
+    public int? KeepLast { get; set; }
 
     private protected override string Activity => "Registering backups";
 
@@ -44,14 +47,26 @@ public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        string effect = $"Save etcd's data every {Interval} with a systemd timer, and keep the last {KeepLast}";
+        EtcdBackupScheduleSettings current = cluster.Topology.BackupSchedule ?? new();
+        var schedule = new EtcdBackupScheduleSettings
+        {
+            Interval = GoDuration.TryParse(Interval?.ToLowerInvariant() ?? "", out TimeSpan interval) ? interval : current.Interval,
+            KeepLast = KeepLast ?? current.KeepLast,
+        };
+        if (schedule != cluster.Topology.BackupSchedule)
+        {
+            // One schedule applies to all hosts.
+            cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        }
+
+        string every = Interval ?? GoDuration.Format(schedule.Interval);
+        string effect = $"Save etcd's data every {every} with a systemd timer, and keep the last {schedule.KeepLast}";
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => effect);
         if (chosen.Count > 0)
         {
             cluster.Begin(ThisRun);
-            _ = GoDuration.TryParse(Interval, out TimeSpan interval);
-            await cluster.Backups().RegisterAsync(chosen, interval, KeepLast, cancellationToken);
-            await cluster.WriteBackupScheduleAsync(cancellationToken);
+            EtcdTopology recorded = await cluster.Backups().RegisterAsync(chosen, schedule, cancellationToken);
+            await cluster.WriteBackupScheduleAsync(recorded, cancellationToken);
         }
     }
 }

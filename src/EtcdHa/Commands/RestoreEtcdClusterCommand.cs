@@ -117,7 +117,8 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         };
         PlanRequest request = cluster.Request(Settings) with
         {
-            Topology = StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)),
+            Topology = RecordedSettings.Apply(
+                StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)), cluster.StagingPath),
         };
         var restore = new ClusterRestore(
             request, source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,

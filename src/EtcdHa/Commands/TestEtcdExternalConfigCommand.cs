@@ -5,6 +5,7 @@ using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Kubeadm;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -17,15 +18,16 @@ namespace EtcdHa.Commands;
 /// endpoints than its manifest has, those are shown, too. Nothing is changed; Update-EtcdExternalConfig mends what is wrong.</para>
 /// <para>kubeadm's configuration is the ConfigMap kubeadm-config, read through kubectl on one of the hosts; -KubeadmConfigPath names a file
 /// in its place. Whether the members answer an API server is told by Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
+/// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
 /// </remarks>
 /// <example>
 /// <summary>Is a member missing, or one named that has left?</summary>
-/// <code>$topology | Test-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11 | Where-Object State -NE Ok</code>
+/// <code>$topology | Test-EtcdExternalConfig | Where-Object State -NE Ok</code>
 /// <para>What is not right, if anything.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a nightly job when it is wrong</summary>
-/// <code>if (-not ($topology | Test-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10 -Quiet)) { exit 1 }</code>
+/// <code>if (-not ($topology | Test-EtcdExternalConfig -Quiet)) { exit 1 }</code>
 /// <para>One Boolean for all hosts.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdExternalConfig", DefaultParameterSetName = Rows)]
@@ -43,13 +45,6 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
     [ArgumentCompleter(typeof(MemberCompleter))]
     public override string[]? Member { get; set; }
 
-    /// <summary>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the
-    /// topology's.</summary>
-    [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
-    [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[] ControlPlane { get; set; } = [];
-
     /// <summary>A file with kubeadm's ClusterConfiguration on the workstation, taken literally. Default: the control plane's
     /// ConfigMap.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the control plane's ConfigMap")]
@@ -65,6 +60,8 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected override string? Effect => null;
+
+    private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
 
     private protected override void Begin()
         => this.Require(KubeadmConfigPath, () => _kubeadmConfig = FilePaths.NewOrNull(this, KubeadmConfigPath));
@@ -82,7 +79,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
             await HostFanOut.RunAsync(
                 pipeline,
                 "Looking at the control plane",
-                ControlPlane,
+                cluster.Key.ControlPlaneHosts(),
                 host => host.ToString(),
                 ThrottleLimit,
                 async (host, output, token) =>
@@ -116,7 +113,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
 
         if (Quiet)
         {
-            pipeline.WriteObject(right == clusters.Length * ControlPlane.Length);
+            pipeline.WriteObject(right == clusters.Sum(cluster => cluster.Key.ControlPlaneHosts().Count));
         }
     }
 }

@@ -40,8 +40,12 @@ public abstract class UninstallCommand : ClusterCommand
             throw new EtcdClusterException("RemovalBreaksQuorum", removal.EffectText) { Subject = cluster.Topology };
         }
 
+        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(seen, removal.Describe);
+
+        // The timers are removed with the members. The topology must know their schedule, so that a restore installs them again.
+        await cluster.Backups().AdoptAsync(cluster.Topology, chosen, cancellationToken);
         await removal.RemoveAsync(
-            await cluster.ChooseAsync(seen, removal.Describe),
+            chosen,
             endsCluster,
             TimeSpan.FromSeconds(TimeoutSec),
             result => cluster.Pipeline.WriteObject(result with { StagingPath = cluster.StagingPath }),

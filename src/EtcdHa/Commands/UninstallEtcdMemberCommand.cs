@@ -8,7 +8,8 @@ namespace EtcdHa.Commands;
 /// <para>The manifest goes first, out of the folder whose every file the kubelet runs; then etcd's end is waited for. Only then the
 /// kubelet's drop-in and configuration, the certificates of the page's lists, kubeadmcfg.yaml and the member's data are renamed to lie
 /// beside their places with a time stamp in UTC, and the kubelet is restarted. What was half built is taken apart as far as it is there; a
-/// second run says Unchanged. A timer of Register-EtcdBackupSchedule is removed; the backups on the host stay.</para>
+/// second run says Unchanged. A timer of Register-EtcdBackupSchedule is removed; the backups on the host stay. The
+/// topology keeps the schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</para>
 /// <para>All members' hosts are looked at first. A removal by which the running cluster stops answering is refused without
 /// -AllowQuorumLoss, and so is one where too few others can be asked. The leadership is moved away first. The members that stay still count
 /// this one as theirs: their cluster's size does not change by this.</para>

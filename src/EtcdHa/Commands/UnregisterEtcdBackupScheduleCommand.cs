@@ -4,7 +4,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Ends the backups that the hosts of a cluster take by themselves.</summary>
 /// <remarks>
-/// <para>The timer and its script are removed. The backups stay on the hosts, in /var/lib/etcdha/backups.</para>
+/// <para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the
+/// hosts, in /var/lib/etcdha/backups.</para>
 /// </remarks>
 /// <example>
 /// <summary>No more backups by schedule</summary>
@@ -22,12 +23,13 @@ public sealed class UnregisterEtcdBackupScheduleCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
+        cluster.RequireWhole(MyInvocation.MyCommand.Name);
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => "Remove the timer that saves etcd's data");
         if (chosen.Count > 0)
         {
             cluster.Begin(ThisRun);
-            await cluster.Backups().UnregisterAsync(chosen, cancellationToken);
-            await cluster.WriteBackupScheduleAsync(cancellationToken);
+            EtcdTopology recorded = await cluster.Backups().UnregisterAsync(chosen, cancellationToken);
+            await cluster.WriteBackupScheduleAsync(recorded, cancellationToken);
         }
     }
 }

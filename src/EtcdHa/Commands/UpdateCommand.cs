@@ -222,7 +222,7 @@ public abstract class UpdateCommand : PlanCommand
             // The question was about another etcd, and about nothing else on the hosts.
             EtcdPlanStep[] others =
             [
-                .. plan.Steps.Where(s => s.HostName is not null && s.Phase != EtcdPlanPhase.StaticPod
+                .. plan.Steps.Where(s => s.HostName is not null && s.Phase is not (EtcdPlanPhase.StaticPod or EtcdPlanPhase.BackupTimer)
                     && !s.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)),
             ];
             if (others.Length > 0)

@@ -5,6 +5,7 @@ using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Commands;
 
@@ -22,11 +23,11 @@ namespace EtcdHa.Commands;
 /// second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</para>
 /// <para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members
 /// together; API servers must be restarted afterwards.</para>
-/// <para>API servers on the hosts of -ControlPlane get what they need in each pass. They read the CA only when they start: before the
+/// <para>API servers on the topology's control plane hosts get what they need in each pass. They read the CA only at start: before the
 /// second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a
 /// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both
-/// passes are refused until each is named with -KnownClient or -ControlPlane. Once the third pass was begun, all that holds for -Undo,
-/// too.</para>
+/// passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for
+/// -Undo, too. If the topology lists no control plane hosts, a warning says so.</para>
 /// </remarks>
 /// <example>
 /// <summary>Replace the CA</summary>
@@ -35,7 +36,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Pass by pass</summary>
-/// <code>$topology | Update-EtcdCertificateAuthority -Pass Trust -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</code>
+/// <code>$topology | Update-EtcdCertificateAuthority -Pass Trust</code>
 /// <para>Then the API servers are restarted, other clients are given the staging folder's pki/etcd/ca.crt, and the command is run again
 /// without -Pass.</para>
 /// </example>
@@ -69,13 +70,6 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     [Parameter(Mandatory = true, ParameterSetName = Back)]
     public SwitchParameter Undo { get; set; }
 
-    /// <summary>Hosts of the control plane: they get the CAs' certificate and the API servers' client certificate in each pass, and every
-    /// member is asked from there as that client. [user@]host[:port], or what New-EtcdSshTarget makes.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
-    [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[] ControlPlane { get; set; } = [];
-
     /// <summary>Addresses of clients on other hosts that will have a certificate by the CA that is to remain, and trust it.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     public IPAddress[] KnownClient { get; set; } = [];
@@ -106,10 +100,15 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
 
         EtcdAuthorityPass? begun = staged.Begun;
         IReadOnlyList<EtcdAuthorityPass> passes = RotationOrder.Of(begun, Pass, Undo);
+        if (cluster.Topology.ControlPlaneHosts().Count == 0)
+        {
+            cluster.Pipeline.WriteWarning(ControlPlaneRules.NotListed);
+        }
+
         List<ClientRenewal> clients = [];
         try
         {
-            foreach (EtcdSshTarget host in ControlPlane)
+            foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
             {
                 clients.Add(await cluster.ClientRenewalAsync(cluster.Topology, host, ThisRun, cancellationToken));
                 await clients[^1].LookAsync(cancellationToken, mustBeOurs: true);

@@ -22,6 +22,9 @@ namespace EtcdHa.Commands;
 /// <para>Where a CA elsewhere signed the requests of New-EtcdCertificateRequest, it makes new keys and requests, and the hosts keep what
 /// they have. Have the requests signed, take the answers with Import-EtcdCertificate, and run it again: then they are brought to the
 /// hosts.</para>
+/// <para>After the members, the topology's control plane hosts get the API servers' client certificate, and every member is queried from
+/// each of them with it. A control plane host that cannot be reached is an error and does not stop the renewal on the other hosts. If the
+/// topology lists no control plane hosts, a warning says that their certificate was not checked.</para>
 /// </remarks>
 /// <example>
 /// <summary>Renew all certificates</summary>
@@ -39,9 +42,9 @@ namespace EtcdHa.Commands;
 /// <para>Clients can use the name at once.</para>
 /// </example>
 /// <example>
-/// <summary>With the clients on the control plane</summary>
-/// <code>$topology | Update-EtcdCertificate -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</code>
-/// <para>The API servers use their new certificate without a restart, too.</para>
+/// <summary>Renew only the API servers' client certificate</summary>
+/// <code>$topology | Update-EtcdCertificate -Name apiserver-etcd-client</code>
+/// <para>The API servers use their new certificate without a restart.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdCertificate", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdCertificateRenewal), typeof(EtcdCertificateRequest), typeof(EtcdEndpointHealth))]
@@ -65,13 +68,6 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
     /// <summary>Another key algorithm for all leaf certificates, such as ECDSA-P256. The CA keeps its own.</summary>
     [Parameter, KeyAlgorithmTransformation, PSDefaultValue(Help = "the topology's")]
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
-
-    /// <summary>Hosts of the control plane that get the API servers' client certificate, too, once all members are done:
-    /// [user@]host[:port], or what New-EtcdSshTarget makes. Then every member is asked from there as that client, a row each.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
-    [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[] ControlPlane { get; set; } = [];
 
     /// <summary>Seconds that members have to serve again after each renewal.</summary>
     [Parameter, ValidateRange(1, 86400)]
@@ -102,17 +98,12 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
         List<ClientRenewal> clients = [];
         try
         {
-            foreach (EtcdSshTarget host in ControlPlane)
-            {
-                clients.Add(await cluster.ClientRenewalAsync(topology, host, ThisRun, cancellationToken));
-                await clients[^1].LookAsync(cancellationToken);
-            }
-
+            IReadOnlyList<ClientRenewal> dueClients = await FindDueClientsAsync(cluster, topology, clients, cancellationToken);
             MemberRenewal[] due = [.. found.Where(r => r.Names.Count > 0)];
             IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(
                 [.. due.Select(r => r.Member)], m => $"Renew {string.Join(", ", due.First(r => r.Member == m).Names)}");
-            bool withClients = clients.Count > 0 && await cluster.Pipeline.ShouldProcessAsync(
-                string.Join(", ", ControlPlane.Select(host => host.ToString())), $"Renew {KubeadmCertificates.ApiServerClientName}");
+            bool withClients = dueClients.Count > 0 && await cluster.Pipeline.ShouldProcessAsync(
+                string.Join(", ", dueClients.Select(c => c.Session.HostName)), $"Renew {KubeadmCertificates.ApiServerClientName}");
             due = [.. due.Where(r => chosen.Contains(r.Member))];
             if (due.Length > 0 || withClients)
             {
@@ -120,7 +111,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
                 Record(cluster);
                 if (await RenewAsync(renewal, due, cluster, cancellationToken) && withClients)
                 {
-                    await RenewClientsAsync(clients, members[0], cluster.Pipeline, cancellationToken);
+                    await RenewClientsAsync(dueClients, cluster, cancellationToken);
                 }
             }
         }
@@ -131,6 +122,38 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
                 await client.DisposeAsync();
             }
         }
+    }
+
+    // Adds every connection to 'opened', for the caller to close.
+    private async Task<IReadOnlyList<ClientRenewal>> FindDueClientsAsync(
+        ClusterWork cluster, EtcdTopology topology, List<ClientRenewal> opened, CancellationToken cancellationToken)
+    {
+        if (Name?.Contains(KubeadmCertificates.ApiServerClientName, StringComparer.OrdinalIgnoreCase) == false)
+        {
+            return [];
+        }
+
+        if (topology.ControlPlaneHosts().Count == 0)
+        {
+            cluster.Pipeline.WriteWarning(ControlPlaneRules.NotListed);
+        }
+
+        List<ClientRenewal> due = [];
+        foreach (EtcdSshTarget host in topology.ControlPlaneHosts())
+        {
+            await cluster.Pipeline.AttemptAsync(host, async () =>
+            {
+                ClientRenewal client = await cluster.ClientRenewalAsync(topology, host, ThisRun, cancellationToken);
+                opened.Add(client);
+                await client.LookAsync(cancellationToken);
+                if (Within is not { } within || client.IsDue(within))
+                {
+                    due.Add(client);
+                }
+            });
+        }
+
+        return due;
     }
 
     // False when a member failed, or waits for what is to be signed elsewhere.
@@ -169,10 +192,12 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
     }
 
     private static async Task RenewClientsAsync(
-        List<ClientRenewal> clients, EtcdMember member, IPipeline pipeline, CancellationToken cancellationToken)
+        IReadOnlyList<ClientRenewal> clients, ClusterWork cluster, CancellationToken cancellationToken)
     {
+        IPipeline pipeline = cluster.Pipeline;
         foreach (ClientRenewal client in clients)
         {
+            EtcdMember member = cluster.ClientMemberFor(client.Session);
             await pipeline.AttemptAsync(member, async () =>
             {
                 (EtcdCertificateRenewal renewed, IReadOnlyList<EtcdEndpointHealth> answers) =

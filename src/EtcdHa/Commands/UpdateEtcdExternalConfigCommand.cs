@@ -18,29 +18,23 @@ namespace EtcdHa.Commands;
 /// <para>kubeadm's own record, the ConfigMap kubeadm-config, gets the endpoints last, through kubectl on one of the hosts. Where that
 /// cannot be done it stays as it was, and a warning says what to write there.</para>
 /// <para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</para>
+/// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
 /// </remarks>
 /// <example>
 /// <summary>Once a member was added</summary>
 /// <code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology;
-/// $topology | Update-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</code>
+/// $topology | Update-EtcdExternalConfig</code>
 /// <para>One row a host, and one for kubeadm's configuration.</para>
 /// </example>
 /// <example>
 /// <summary>See first what would change</summary>
-/// <code>$topology | Update-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10 -WhatIf</code>
-/// <para>Looks at the host and changes nothing.</para>
+/// <code>$topology | Update-EtcdExternalConfig -WhatIf</code>
+/// <para>Inspects the hosts and changes nothing.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdExternalConfig", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdExternalConfigUpdate))]
 public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
 {
-    /// <summary>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the
-    /// topology's.</summary>
-    [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(SshHostCompleter))]
-    [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[] ControlPlane { get; set; } = [];
-
     /// <summary>Whose client certificate the API servers get. Every member's is as good; a member's own host keeps its own.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member's")]
     [ArgumentCompleter(typeof(MemberCompleter))]
@@ -58,12 +52,14 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
 
     private protected override ClusterOperation? Operation => ClusterOperation.ConfigureClients;
 
+    private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
+
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         List<ApiServerUpdate> servers = [];
         try
         {
-            foreach (EtcdSshTarget host in ControlPlane)
+            foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
             {
                 servers.Add(await cluster.ApiServerUpdateAsync(host, ThisRun, TimeSpan.FromSeconds(TimeoutSec), cancellationToken));
                 await servers[^1].LookAsync(Force, cancellationToken);
@@ -122,8 +118,7 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
         HostSession session = server.Session;
         cluster.Events.Progress(null, $"Updating the API server on {session.HostName}");
         await server.LookAsync(Force, cancellationToken);
-        EtcdMember member = cluster.Topology.Members.FirstOrDefault(m => cluster.Hosts.NameOf(m) == session.HostName) ?? cluster.Members[0];
-        cluster.Pipeline.WriteObject(await server.RunAsync(member, cancellationToken));
+        cluster.Pipeline.WriteObject(await server.RunAsync(cluster.ClientMemberFor(session), cancellationToken));
         await session.EndEarlierRunAsync(cancellationToken);
     }
 

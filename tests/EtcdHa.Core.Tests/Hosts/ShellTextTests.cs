@@ -25,7 +25,7 @@ public sealed partial class ShellTextTests
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
         { "data directory", DataDirectoryState.Query(Samples.Page() with { DataDirectory = Hostile }, Samples.Page().Members[0]).Script },
         { "etcds", EtcdProcess.Query(Samples.Page() with { DataDirectory = Hostile }).Script },
-        { "backup", BackupScript.For(Samples.Page() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Page().Members[0], 8) },
+        { "backup", BackupScript.For(Samples.Page() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Page().Members[0], new()) },
         { "lock", HostLockScript.Around(Run(), false, Hostile, Hostile, [Hostile], "true\n") },
         { "lock taken", HostLockScript.Acquire(Run(), true) },
         { "lock kept", HostLockScript.Beat(Run()) + HostLockScript.Release(Run()) },

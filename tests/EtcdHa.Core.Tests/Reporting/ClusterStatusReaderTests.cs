@@ -38,7 +38,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         ];
         var time = TimeSpan.FromSeconds(20);
         var reader = new ClusterStatusReader(
-            null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], time, TimeProvider.System);
+            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], time, TimeProvider.System);
         ConcurrentBag<EtcdClusterStatus> rows = [];
         var options = new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = TestContext.Current.CancellationToken };
 
@@ -64,7 +65,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         var reader = new ClusterStatusReader(
-            null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], TimeSpan.FromSeconds(15), TimeProvider.System);
+            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], TimeSpan.FromSeconds(15), TimeProvider.System);
 
         cluster.Signal(0, "STOP");
         EtcdClusterStatus one = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
@@ -88,7 +90,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         });
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
-            shared.Through(_ => connector), new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [],
+            shared.Through(_ => connector), throughSsh: true, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [],
             TimeSpan.FromSeconds(60), TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Reporting;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Tests.Reporting;
 
@@ -33,7 +34,8 @@ public sealed partial class StatusReportTests
     public void A_plugins_first_line_has_one_bar_and_performance_data_behind_it()
     {
         Assert.Equal(
-            "ETCD OK - production: Ok, 3 of 3 serve | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 spare_failures=1 lag=0 db=0% certificate_days=200",
+            "ETCD OK - production: Ok, 3 of 3 serve | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 spare_failures=1 lag=0 db=0% certificate_days=200"
+                + $"\nNote: {ControlPlaneRules.NotListed}",
             StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text);
 
         string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Right, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
@@ -76,7 +78,7 @@ public sealed partial class StatusReportTests
         JsonElement[] clusters = [.. json.RootElement.GetProperty("clusters").EnumerateArray()];
         Assert.Equal(["Unknown", "Ok"], clusters.Select(c => c.GetProperty("state").GetString()));
         Assert.All(clusters, c => Assert.Equal(
-            "cluster endpoint clusterId state reason healthy voters spareFailures leader versions advisories dbSize dbSizeQuota lag certificateNotAfter verifiedBackup backupSchedule alarms pendingMembers time",
+            "cluster endpoint clusterId state reason healthy voters spareFailures leader versions advisories dbSize dbSizeQuota lag certificateNotAfter isControlPlaneChecked verifiedBackup backupSchedule alarms pendingMembers notes time",
             string.Join(' ', c.EnumerateObject().Select(p => p.Name))));
         Assert.Equal("2027-07-11T08:00:00Z", clusters[1].GetProperty("certificateNotAfter").GetString());
         Assert.All(["certificateNotAfter", "alarms", "versions"], key => Assert.Equal(JsonValueKind.Null, clusters[0].GetProperty(key).ValueKind));
@@ -87,7 +89,7 @@ public sealed partial class StatusReportTests
     public void A_person_sees_one_cluster_whole_and_of_several_those_that_need_somebody()
     {
         Assert.Equal(
-            """
+            $"""
             production: AtRisk, 2 of 3 serve
               ! one more loss stops the cluster
               ! infra2: connection refused
@@ -95,14 +97,16 @@ public sealed partial class StatusReportTests
                 infra1  etcd 3.5.33, follower
                 database: 20 kB of 2.1 GB
                 certificates: the first ends 2027-07-11
+                note: {ControlPlaneRules.NotListed}
             """.ReplaceLineEndings("\n"),
             string.Join('\n', StatusReport.ForPerson([ClusterStatusTests.Status("SSN", "production")])));
         Assert.Equal(
-            """
+            $"""
             3 clusters: 1 NoQuorum, 2 Ok
             b: NoQuorum, 0 of 3 serve
               ! the quorum is lost
               ! infra0, infra1, infra2: connection refused
+            Note for 3 of 3 clusters: {ControlPlaneRules.NotListed}
             """.ReplaceLineEndings("\n"),
             string.Join('\n', StatusReport.ForPerson([Right, ClusterStatusTests.Status("NNN", "b"), ClusterStatusTests.Status("SSS", "c")])));
     }

@@ -25,7 +25,7 @@ public sealed class ViewColumnTests
     [Fact]
     public void What_is_many_has_a_plural_name()
     {
-        string[] asTheirStandardHasThem = ["SubjectAlternativeName", "ExtendedKeyUsage", "IdentityFile", "CertificateFile", "KnownHostsFile", "JumpHost", "Member", "Health"];
+        string[] asTheirStandardHasThem = ["SubjectAlternativeName", "ExtendedKeyUsage", "IdentityFile", "CertificateFile", "KnownHostsFile", "JumpHost", "Member", "Health", "ControlPlane"];
         Assert.Empty(typeof(EtcdTopology).Assembly.GetExportedTypes().SelectMany(type => type.GetProperties())
             .Where(p => p.PropertyType.IsGenericType && p.PropertyType.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))
             .Where(p => !p.Name.EndsWith('s') && !asTheirStandardHasThem.Contains(p.Name))

@@ -144,6 +144,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         string staging = Path.Combine(clusters.Reset(), "staging");
         using var session = new LabSession();
         session.Set("topology", Procedure.Run(hosts, staging).Topology);
+        using var staged = StagedTopologyFile.WithControlPlane(staging, all[3], all[4]);
         File.Delete(Path.Combine(staging, "pki/etcd/ca.key"));
         string before = hosts[0].Root($"sha256sum {Authority}.*");
         using IDisposable server = all[3].Plant(
@@ -173,8 +174,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
 
         ScriptResult Rotate(string how) => session.Run(
-            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false"
-            + $" -ControlPlane ubuntu@{all[3].Address}, ubuntu@{all[4].Address}", Patience);
+            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false", Patience);
 
         ScriptResult RequireRefused(string errorId)
         {

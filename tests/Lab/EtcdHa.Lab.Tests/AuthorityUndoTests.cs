@@ -10,12 +10,13 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private string Update => $"$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false -ControlPlane ubuntu@{Hosts[2].Address}";
+    private static string Update => "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
 
     // On demand: it takes two minutes, and the whole rotation is tested anyway.
     [LabFact(Explicit = true)]
     public async Task In_the_middle_of_a_rotation_everything_tells_the_truth_and_it_is_taken_back_without_a_failed_write()
     {
+        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         string before = Hosts[0].Sha256(Authority);
         string key = Hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.key");
         using IDisposable server = Hosts[2].Plant(

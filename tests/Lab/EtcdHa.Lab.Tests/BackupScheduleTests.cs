@@ -99,6 +99,54 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         }
     }
 
+    [LabFact]
+    public void D9_A_follower_takes_the_backup_when_the_leaders_host_does_not()
+    {
+        Schedule("Register");
+        LabHost leader = Leader;
+        LabHost[] followers = [.. Hosts.Where(h => h != leader)];
+        Assert.False(TakesBackup(followers[0]));
+
+        using (leader.Plant($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
+        {
+            Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
+            Assert.True(TakesBackup(followers[0]));
+        }
+
+        Assert.True(TakesBackup(leader));
+        Assert.False(TakesBackup(followers[0]));
+
+        // The leader's last backup is too old when the interval is one second.
+        followers[0].Root("sed -i 's/^max_age=.*/max_age=1/' /var/lib/etcdha/backup.sh; sleep 2");
+        Assert.True(TakesBackup(followers[0]));
+
+        Run($"$topology | Move-EtcdLeader -To {followers[0].Name} -StagingPath $staging -Confirm:$false").RequireNoErrors();
+        Assert.True(TakesBackup(followers[1]));
+
+        static bool TakesBackup(LabHost host) => host.Root($"rm -f {Folder}/*; systemctl start etcdha-backup; ls {Folder}").Length > 0;
+    }
+
+    [LabFact]
+    public void D9_A_missing_or_stopped_timer_is_reported_and_Install_EtcdCluster_restores_it()
+    {
+        Schedule("Register", "-Interval 12h");
+        Hosts[0].Root("systemctl disable --now etcdha-backup.timer; rm /etc/systemd/system/etcdha-backup.*; systemctl daemon-reload");
+        Hosts[1].Root("systemctl stop etcdha-backup.timer");
+        const string Compare = "$topology | Compare-EtcdCluster -StagingPath $staging";
+
+        Assert.Equal(EtcdClusterState.Degraded, Run<EtcdClusterStatus>("$topology | Get-EtcdClusterStatus -StagingPath $staging").Single().State);
+        Assert.Equal([Hosts[0].Name, Hosts[1].Name], Run<EtcdDifference>(Compare).Select(d => d.Member.Name).Distinct());
+
+        EtcdRun run = Run<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force").Single();
+        Assert.DoesNotContain(run.Plan.Steps, step => step.IsDisruptive);
+        Assert.Empty(Run<EtcdDifference>(Compare));
+        EtcdBackupSchedule again = Schedule("Register");
+        Assert.Equal((EtcdBackupScheduleState.Ok, TimeSpan.FromHours(12)), (again.State, again.Interval));
+
+        Schedule("Unregister");
+        Assert.Empty(Run<EtcdDifference>(Compare));
+    }
+
     protected override void Dispose(bool disposing)
     {
         Schedule("Unregister");

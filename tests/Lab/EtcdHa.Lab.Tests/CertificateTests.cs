@@ -12,7 +12,8 @@ public sealed class CertificateTests(LabCluster cluster) : LabTest(cluster)
     {
         string staged = Path.Combine(Cluster.Staging, Hosts[1].Name, "pki/etcd/server");
         string good = File.ReadAllText(staged + ".crt");
-        string look = $"$topology | Get-EtcdCertificate -StagingPath $staging -ControlPlane ubuntu@{Hosts[2].Address}";
+        using var listed = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
+        string look = "$topology | Get-EtcdCertificate -StagingPath $staging";
         using (Firewall.Drop($"ip daddr {Hosts[0].Address} tcp dport 2379-2380"))
         {
             EtcdFoundCertificate[] rows = [.. Run<EtcdFoundCertificate>(look)];

@@ -13,6 +13,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_control_plane_gets_three_files_that_work_there_and_a_second_run_changes_nothing()
     {
+        using var staged = new StagedTopologyFile(Cluster.Staging);
         using IDisposable removed = Hosts[2].Plant("true", "rm -rf /etc/control-plane");
         string copy = $"$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget {Target} -CertificatesDirectory {Directory}";
 

@@ -9,17 +9,16 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Gone = "https://10.0.0.99:2379";
 
-    private string Target => $"ubuntu@{Hosts[2].Address}";
-
     private string Old => $"https://{Hosts[0].Address}:2379,{Gone}";
 
     private string New => string.Join(',', Hosts.Select(h => $"https://{h.Address}:2379"));
 
-    private string Update => $"$topology | Update-EtcdExternalConfig -ControlPlane {Target} -StagingPath $staging -Confirm:$false";
+    private static string Update => "$topology | Update-EtcdExternalConfig -StagingPath $staging -Confirm:$false";
 
     [LabFact]
     public void Fault58_An_API_server_is_told_of_the_members_there_are_or_gets_its_old_manifest_back()
     {
+        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         using IDisposable running = ApiServer.Run(Hosts[2], Image, Old);
         string manifest = Hosts[2].Root("cat " + ApiServer.Manifest);
 
@@ -63,6 +62,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void An_API_server_of_another_etcd_and_a_host_without_one_are_left_alone()
     {
+        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         Assert.Equal("ApiServerNotFound", IdOf(Refusal(Update)));
         using IDisposable other = Hosts[2].Plant(
             $"printf 'spec: {{containers: [{{command: [kube-apiserver, \"--etcd-servers={Gone}\"]}}]}}\\n' > {ApiServer.Manifest}", "rm " + ApiServer.Manifest);
@@ -76,7 +76,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     private string Image => Hosts[2].Root("sed -n 's/^ *image: //p' /etc/kubernetes/manifests/etcd.yaml");
 
     private IReadOnlyList<EtcdExternalEndpoint> Test()
-        => Run<EtcdExternalEndpoint>($"$topology | Test-EtcdExternalConfig -ControlPlane {Target}");
+        => Run<EtcdExternalEndpoint>("$topology | Test-EtcdExternalConfig -StagingPath $staging");
 
     private ErrorRecord Refusal(string command)
     {

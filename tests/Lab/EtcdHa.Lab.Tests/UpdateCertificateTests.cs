@@ -158,7 +158,8 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     [LabFact]
     public void The_API_servers_client_is_renewed_and_takes_every_member_from_its_own_host()
     {
-        ScriptResult result = Run(Update + $" -Member {Hosts[2].Name} -Name apiserver-etcd-client -ControlPlane ubuntu@{Hosts[2].Address}").RequireNoErrors();
+        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
+        ScriptResult result = Run(Update + $" -Member {Hosts[2].Name} -Name apiserver-etcd-client").RequireNoErrors();
 
         object[] rows = [.. result.Output.Select(o => o.BaseObject)];
         EtcdCertificateRenewal[] renewed = [.. rows.OfType<EtcdCertificateRenewal>()];

@@ -33,18 +33,17 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
 
     /// <summary>Those an API server uses for etcd.</summary>
     /// <param name="manifest">What its manifest says of them; null: nothing.</param>
-    public static IReadOnlyList<CertificateFile> OfApiServer(ApiServerManifest? manifest)
+    public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
-        const string Directory = EtcdTopology.DefaultCertificatesDirectory;
         const string Client = KubeadmCertificates.ApiServerClientName;
-        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? Place(Directory, KubeadmCertificates.AuthorityName, ".crt");
+        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? Place(directory, KubeadmCertificates.AuthorityName, ".crt");
         return
         [
             new(KubeadmCertificates.AuthorityName, authority, null, null),
             new(
                 Client,
-                manifest?[ApiServerManifest.CertFileFlag] ?? Place(Directory, Client, ".crt"),
-                manifest?[ApiServerManifest.KeyFileFlag] ?? Place(Directory, Client, ".key"),
+                manifest?[ApiServerManifest.CertFileFlag] ?? Place(directory, Client, ".crt"),
+                manifest?[ApiServerManifest.KeyFileFlag] ?? Place(directory, Client, ".key"),
                 authority),
         ];
     }

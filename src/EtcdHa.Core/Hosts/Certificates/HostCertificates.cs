@@ -64,10 +64,13 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         };
     }
 
-    /// <summary>Those of an API server, by its manifest or else in kubeadm's places.</summary>
+    /// <summary>Those of an API server, by its manifest or else in the control plane's certificates directory.</summary>
     public async Task<IReadOnlyList<EtcdFoundCertificate>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
         => (await LookAsync(
-            session, [HostApiServer.Query], told => CertificateFile.OfApiServer(told?.Of(HostApiServer.Query).Manifest), _ => null,
+            session,
+            [HostApiServer.Query],
+            told => CertificateFile.OfApiServer(place.Topology.ControlPlaneCertificatesDirectory, told?.Of(HostApiServer.Query).Manifest),
+            _ => null,
             cancellationToken)).Seen.Rows;
 
     // One round trip where the files are in kubeadm's places, which the host tells with them; a second one where they are not.

@@ -6,9 +6,10 @@ using EtcdHa.Core.Topology;
 namespace EtcdHa.Core.Hosts.Scheduling;
 
 /// <summary>
-/// The script by which a host saves its etcd's data without a workstation. The leader's host does; the others leave it to that one. Where
-/// there is no leader each saves what it has. It uses etcdctl of the container that runs, as hosts have none, and etcd's own client
-/// certificate. A backup is there whole or not at all, and each run leaves a status.
+/// The script by which a host saves its etcd's data without a workstation. The leader's host takes the backup and records that in etcd.
+/// The other hosts take one if the current leader has no recent record, or if there is no leader.
+/// The script uses etcdctl of the container that runs, as hosts have none, and etcd's own client certificate. A backup is there whole or
+/// not at all, and each run leaves a status.
 /// </summary>
 internal static class BackupScript
 {
@@ -18,24 +19,38 @@ internal static class BackupScript
     /// <summary>What the host's last run said.</summary>
     public const string StatusPath = "/var/lib/etcdha/backup.status";
 
+    /// <summary>With this argument the script changes nothing, and exits with 0 only on the leader's host.</summary>
+    public const string LeaderTest = "--is-leader";
+
+    // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. It is outside /registry, so Kubernetes does not see it.
+    private const string RecordKey = "/etcdha/last-backup";
+
+    // The leader's next backup may be late by its random delay (a twelfth of the interval) and by systemd's accuracy (a minute).
+    private const double MaxAgeInIntervals = 1.25;
+
     // How much of a disk stays free beside a database that may still grow.
     private const long Reserve = 256L << 20;
 
-    /// <param name="keep">How many of a cluster's backups stay on the host.</param>
-    public static string For(EtcdTopology topology, EtcdMember member, int keep) => string.Create(CultureInfo.InvariantCulture, $$"""
+    public static string For(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule) => string.Create(
+        CultureInfo.InvariantCulture, $$"""
         #!/bin/sh
-        # Saves the data of etcd where its leader is. Register-EtcdBackupSchedule wrote this, and writes it anew.
+        # Takes a backup of etcd. EtcdHa generates this file from backupSchedule in the topology and overwrites changes.
         set -eu
         umask 077
         endpoint={{PosixShell.Quote(member.ListenClientUrl(topology))}}
         data={{PosixShell.Quote(topology.DataDirectory)}} pki={{PosixShell.Quote(topology.CertificatesDirectory)}}
-        keep={{keep}}
+        keep={{schedule.KeepLast}}
+        max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
+        mode=${1:-} started=$(date +%s)
         part={{Folder}}/new.$(uname -n).part
         {{HostProcesses.UidFunction}}
-        revision= size= sha256=
+        revision= size= sha256= is_leader=
         end() {
             trap - EXIT HUP INT TERM
+            [ "$mode" != {{LeaderTest}} ] || exit 1
             printf '%s\n' "$2"
+            # Without the record, the other hosts take the backup that failed here.
+            [ "$1" = 0 ] || [ -z "$is_leader" ] || "$tool" del {{RecordKey}} > /dev/null || :
             rm -f -- "$part"*
             {
                 printf 'time|%s\ncode|%s\nreason|%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$1" "$2"
@@ -75,7 +90,19 @@ internal static class BackupScript
         export ETCDCTL_CERT="$pki/$client.crt" ETCDCTL_KEY="$pki/$client.key"
         told=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
         leader=$(field Leader)
-        case $leader in 0 | "$(field MemberID)") ;; *) end 0 'the leader is on another host' ;; esac
+        [ "$leader" != "$(field MemberID)" ] || is_leader=yes
+        if [ "$mode" = {{LeaderTest}} ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
+        if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
+            [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
+            # The read is linearizable. If it fails, this member may be behind, like one without a leader.
+            record=$("$tool" get {{RecordKey}} --print-value-only) || leader=0
+            taken=${record#"$leader "}
+            case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
+            age=$((started - taken))
+            # A record from the future comes from a wrong clock, and does not count.
+            [ "$age" -lt -300 ] || [ "$age" -gt "$max_age" ] || end 0 'the leader is on another host, which has taken a recent backup'
+            told=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
+        fi
         cluster=$(printf %x "$(field ClusterID)")
         revision=$(field Revision)
         size=$(field DBSize)
@@ -103,6 +130,8 @@ internal static class BackupScript
             [ "$leader" = 0 ] || [ "$r" -le "$revision" ] || r=0
             printf '%s %s\n' "$r" "$old"
         done | sort -rn | tail -n "+$keep" | while read -r r old; do rm -f -- "$old"; done
+        # If the record cannot be written, the other hosts take a backup too.
+        [ -z "$is_leader" ] || "$tool" put {{RecordKey}} "$leader $started" > /dev/null || :
         end 0 "saved $name"
 
         """).ReplaceLineEndings("\n");

@@ -15,9 +15,9 @@ internal static class BackupUnits
     public const string IntervalSetting = "IntervalSec";
 
     public const string TimerPath = UnitDirectory + "/" + Timer;
+    public const string ScriptPath = ScriptDirectory + "/backup.sh";
     private const string UnitDirectory = "/etc/systemd/system";
     private const string ScriptDirectory = "/var/lib/etcdha";
-    private const string ScriptPath = ScriptDirectory + "/backup.sh";
 
     /// <summary>All that is placed on a host; its backups are not among it.</summary>
     public static IReadOnlyList<string> Paths { get; } = [TimerPath, $"{UnitDirectory}/{Service}", ScriptPath];
@@ -39,6 +39,9 @@ internal static class BackupUnits
     /// <summary>Takes a backup and waits for it. What came of it the host's status tells.</summary>
     public const string Run = $"systemctl start -- {Service} || :\n";
 
+    /// <summary>As <see cref="Run"/>, but only on the leader's host; prints <c>ran|yes</c> there.</summary>
+    public const string RunOnLeader = $"if /bin/sh {ScriptPath} {BackupScript.LeaderTest}; then\n{Run}echo 'ran|yes'\nfi\n";
+
     /// <summary>Begins a backup, and does not wait for it.</summary>
     public const string Start = $"systemctl start --no-block -- {Service}\n";
 
@@ -54,15 +57,15 @@ internal static class BackupUnits
 
         """.ReplaceLineEndings("\n");
 
-    /// <param name="interval">From one run to the next: a part of an hour or of a day without a rest.</param>
-    /// <param name="keep">How many backups stay on the host.</param>
-    public static IReadOnlyList<HostStep> Steps(EtcdTopology topology, EtcdMember member, TimeSpan interval, int keep)
+    /// <summary>The script and the unit files of a member's host. The members' turns are spread evenly over the interval.</summary>
+    public static IReadOnlyList<HostStep> Steps(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
-        TimeSpan turn = interval * topology.Members.ToList().IndexOf(member) / topology.Members.Count;
+        TimeSpan interval = schedule.Interval;
+        TimeSpan turn = interval * topology.Members.ToList().FindIndex(m => m.Name == member.Name) / topology.Members.Count;
         return
         [
             new DirectoryStep(ScriptDirectory, MemberSteps.PrivateDirectoryMode, Enforce: false),
-            File(ScriptPath, BackupScript.For(topology, member, keep)),
+            File(ScriptPath, BackupScript.For(topology, member, schedule)),
             File($"{UnitDirectory}/{Service}", $"""
                 [Unit]
                 Description=Backup of etcd

@@ -23,6 +23,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
     private static readonly string Script = $$"""
         tell() { printf 'backup-%s|%s\n' "$1" "$2"; }
         tell interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}} 2>/dev/null)"
+        tell keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
         next=$(TZ=UTC systemctl show -p NextElapseUSecRealtime -- {{BackupUnits.Timer}})
         next=${next#*=}
         [ -z "$next" ] || tell next "$(date -u -d "$next" +%Y-%m-%dT%H:%M:%SZ 2>/dev/null)"
@@ -38,6 +39,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
     public bool IsLoaded { get; init; }
 
     public TimeSpan? Interval { get; init; }
+    public int? KeepLast { get; init; }
     public DateTimeOffset? LastRun { get; init; }
     public DateTimeOffset? NextRun { get; init; }
 
@@ -69,6 +71,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
             IsLoaded = answer.Value("backup-stale-units") == "0",
             Interval = int.TryParse(answer.Value("backup-interval"), NumberStyles.None, CultureInfo.InvariantCulture, out int seconds)
                 ? TimeSpan.FromSeconds(seconds) : null,
+            KeepLast = int.TryParse(answer.Value("backup-keep"), NumberStyles.None, CultureInfo.InvariantCulture, out int n) ? n : null,
             LastRun = Time(answer.Value("backup-time"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
             NextRun = Time(answer.Value("backup-next"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         };

@@ -19,7 +19,7 @@ internal static class SummarySection
             <section id="summary" aria-label="Summary">
             <div class="tiles">
             {Health(report)}{Changes(report.Summary)}{Files(report)}{Expiry(report.Summary)}</div>
-            {Findings(report.Summary.Findings)}</section>
+            {Findings(report.Summary.Findings)}{Join(report.Summary.Notes.Select(Note))}</section>
 
             """);
     }

@@ -39,7 +39,9 @@ internal static class HostChangingCommands
         ["Update-EtcdCertificate"] = "T | Update-EtcdCertificate",
         ["Update-EtcdCertificateAuthority"] = "T | Update-EtcdCertificateAuthority",
         ["Update-EtcdCluster"] = "T | Update-EtcdCluster -EtcdVersion 3.5.30",
-        ["Update-EtcdExternalConfig"] = "T | Update-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10",
+
+        // The row of Copy-EtcdClientFiles has recorded the control plane host.
+        ["Update-EtcdExternalConfig"] = "T | Update-EtcdExternalConfig",
     };
 
     /// <summary>Saves the plan and the snapshot that some rows need, while the cluster is healthy.</summary>

@@ -1,0 +1,71 @@
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Scheduled backups continue on new, replaced and restored hosts.</summary>
+[Collection<OwnCluster>]
+public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposable
+{
+    // The state of a cluster whose timers were registered before the topology had the field.
+    private const string ForgetSchedule = """
+        foreach ($path in $file, "$staging/topology.yaml") {
+            (Get-Content $path -Raw) -replace 'backupSchedule:\n(  .*\n)*' | Set-Content $path -NoNewline
+        }
+        """;
+
+    private readonly LabSession _session = new();
+
+    [LabFact]
+    public void U2_D9_A_replaced_host_and_an_added_host_get_the_backup_timer()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        Build();
+
+        hosts[2].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done");
+        Run($"Repair-EtcdMember -Member infra2 -Address {hosts[3].Address} -Confirm:$false");
+        RequireBackups(hosts: 3);
+
+        _session.Run(ForgetSchedule).RequireNoErrors();
+        Run($"Add-EtcdMember infra4={hosts[4].Address} -Confirm:$false");
+        RequireBackups(hosts: 4);
+    }
+
+    [LabFact]
+    public void K5_A_restore_after_an_uninstall_puts_the_timers_back_and_takes_a_backup()
+    {
+        Build();
+        _session.Set("snapshot", Run("Backup-EtcdCluster \"$staging-backups\"").As<EtcdBackup>().Single().Snapshot.Path);
+        _session.Run(ForgetSchedule).RequireNoErrors();
+
+        Run("Uninstall-EtcdCluster -Confirm:$false");
+        Run("Restore-EtcdCluster -Snapshot $snapshot -ClusterName 'infra0,infra1,infra2' -Confirm:$false");
+
+        RequireBackups(hosts: 3);
+        Assert.Equal(EtcdClusterState.Ok, Run("Get-EtcdClusterStatus").As<EtcdClusterStatus>().Single().State);
+    }
+
+    public void Dispose() => _session.Dispose();
+
+    private void Build()
+    {
+        string staging = clusters.Reset();
+        _session.Set("staging", staging);
+        _session.Set("file", staging + ".yaml");
+        _session.Run("Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY | Export-EtcdTopology $file").RequireNoErrors();
+        Run("Install-EtcdCluster -Force");
+        Run("Register-EtcdBackupSchedule -Interval 24h -KeepLast 3");
+    }
+
+    private void RequireBackups(int hosts)
+    {
+        EtcdBackupSchedule schedule = Run("Get-EtcdBackupSchedule").As<EtcdBackupSchedule>().Single();
+        Assert.Equal((EtcdBackupScheduleState.Ok, ""), (schedule.State, schedule.Reason));
+        Assert.Equal(Enumerable.Repeat<TimeSpan?>(TimeSpan.FromHours(24), hosts), schedule.Hosts.Select(h => h.Interval));
+        Assert.Equal([3], _session.Run("(Import-EtcdTopology $file).BackupSchedule.KeepLast").As<int>());
+        Assert.Empty(Run("Compare-EtcdCluster").Output);
+    }
+
+    private ScriptResult Run(string command)
+        => _session.Run($"Import-EtcdTopology $file | {command} -StagingPath $staging", TimeSpan.FromMinutes(4)).RequireNoErrors();
+}

@@ -1,0 +1,24 @@
+namespace EtcdHa.Lab.Tests.Lab;
+
+/// <summary>Puts the staged topology back when disposed, so that what one test records does not affect the next test.</summary>
+internal sealed class StagedTopologyFile : IDisposable
+{
+    private readonly string _path;
+    private readonly string _original;
+
+    public StagedTopologyFile(string staging)
+    {
+        _path = Path.Combine(staging, "topology.yaml");
+        _original = File.ReadAllText(_path);
+    }
+
+    /// <summary>Lists control plane hosts in the staged topology, as Copy-EtcdClientFiles does, without copying files to them.</summary>
+    public static StagedTopologyFile WithControlPlane(string staging, params LabHost[] hosts)
+    {
+        var file = new StagedTopologyFile(staging);
+        File.AppendAllText(file._path, $"controlPlane: [{string.Join(", ", hosts.Select(h => "ubuntu@" + h.Address))}]\n");
+        return file;
+    }
+
+    public void Dispose() => File.WriteAllText(_path, _original);
+}
