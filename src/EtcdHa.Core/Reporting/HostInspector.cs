@@ -15,9 +15,14 @@ internal static class HostInspector
     {
         HostQuery<IReadOnlyList<CheckedFile>> files = MemberFilesChecker.Query(site, expected, now);
         HostQuery<KubeletDecision> kubelet = KubeletInstaller.Query(site, site.Kubelet);
-        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(site.Topology, site.Member, EtcdManifest.Write(site.Topology, site.Member));
+        string desired = EtcdManifest.Write(site.Topology, site.Member);
+        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(site.Topology, site.Member, desired);
         HostAnswer answer = await session.AskAsync(
-            [files, kubelet, new HostQuery("") { Steps = pod }, ReportLook.Query], cancellationToken);
+            [files, kubelet, new HostQuery("") { Steps = pod }, ReportLook.Query, HostEtcd.ManifestQuery], cancellationToken);
+
+        // The flags of a member's first start are no drift.
+        string kept = FoundingFlags.Keep(site.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
+        pod = MemberSteps.StaticPod(site.Topology, site.Member, kept);
         return new ReportedHost(
             await WithDigestAsync(session, answer, cancellationToken),
             [
