@@ -1827,21 +1827,22 @@
     <maml:description>
       <maml:para>Exactly three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600), owned by root, below /etc/kubernetes/pki or -CertificatesDirectory. The CA's key is never copied. They are staged, verified and renamed in as by Copy-EtcdMemberFiles; files that are already right are left alone.</maml:para>
       <maml:para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -Force: its API server may use the etcd that goes with it.</maml:para>
+      <maml:para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Copy-EtcdClientFiles</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
           <maml:name>SshTarget</maml:name>
           <maml:description>
-            <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
+            <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's. Default: the control plane hosts that the topology lists.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
           <dev:type>
             <maml:name>EtcdSshTarget[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
           <maml:name>Topology</maml:name>
@@ -1858,14 +1859,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatesDirectory</maml:name>
           <maml:description>
-            <maml:para>The certificates directory on the control plane's hosts, absolute.</maml:para>
+            <maml:para>The certificates directory on the control plane's hosts, absolute. It is recorded in the topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>/etc/kubernetes/pki</dev:defaultValue>
+          <dev:defaultValue>the topology's, or /etc/kubernetes/pki</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
@@ -1975,17 +1976,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
         <maml:name>SshTarget</maml:name>
         <maml:description>
-          <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
+          <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's. Default: the control plane hosts that the topology lists.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
         <dev:type>
           <maml:name>EtcdSshTarget[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
         <maml:name>Topology</maml:name>
@@ -2002,14 +2003,14 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatesDirectory</maml:name>
         <maml:description>
-          <maml:para>The certificates directory on the control plane's hosts, absolute.</maml:para>
+          <maml:para>The certificates directory on the control plane's hosts, absolute. It is recorded in the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>/etc/kubernetes/pki</dev:defaultValue>
+        <dev:defaultValue>the topology's, or /etc/kubernetes/pki</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
@@ -5018,7 +5019,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>One row a certificate and place, what ends first at the top. Files are those of the page's lists, or those etcd was told to use; with -ControlPlane also those that API servers use for etcd. What a member serves is seen by connecting to its client port and its peer port, through its host's SSH connection where they are closed to the workstation.</maml:para>
+      <maml:para>One row a certificate and place, what ends first at the top. Files are those of the page's lists, or those etcd was told to use; also those that API servers use for etcd. What a member serves is seen by connecting to its client port and its peer port, through its host's SSH connection where they are closed to the workstation.</maml:para>
+      <maml:para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate was not checked.</maml:para>
       <maml:para>It needs neither a quorum nor a client certificate, and works when everything has expired. Private keys stay where they are: a host tells only whether one belongs to its certificate. A host that cannot be looked at is an error, a member that does not answer a row, and neither holds up the others for longer than -TimeoutSec.</maml:para>
       <maml:para>State says the gravest of the Findings: Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch, ServedDiffers (a renewed file and a process that still serves another one), and more. etcd looks at validity when a connection is made: a cluster may be healthy with certificates that have ended, until its members connect anew.</maml:para>
     </maml:description>
@@ -5033,18 +5035,6 @@
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>Hosts of the control plane, whose API servers' certificates for etcd are shown, too: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -5171,18 +5161,6 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>Hosts of the control plane, whose API servers' certificates for etcd are shown, too: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Within</maml:name>
           <maml:description>
@@ -5305,18 +5283,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ControlPlane</maml:name>
-        <maml:description>
-          <maml:para>Hosts of the control plane, whose API servers' certificates for etcd are shown, too: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSshTarget[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Within</maml:name>
@@ -5456,10 +5422,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: With the clients on the control plane ----------</maml:title>
-        <dev:code>$topology | Get-EtcdCertificate -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</dev:code>
+        <maml:title>---------- Example 2: Only the control plane ----------</maml:title>
+        <dev:code>$topology | Get-EtcdCertificate | Where-Object Source -EQ ControlPlane</dev:code>
         <dev:remarks>
-          <maml:para>The API servers' client certificate and the CA they trust, too.</maml:para>
+          <maml:para>The API servers' client certificate and the CA they trust.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5502,8 +5468,9 @@
     </command:details>
     <maml:description>
       <maml:para>State is the arithmetic of the quorum: of n members that vote, n / 2 + 1 must serve. Ok: every member serves, one more may fail, and nothing else is wrong. Degraded: one more may fail, but something is not as it should be. AtRisk: one more loss stops the cluster, or an alarm has stopped its writes already. NoQuorum: it does not answer. Unknown: that could not be told, or another cluster answered; it is never Ok. Reason says why, in one line.</maml:para>
-      <maml:para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows clients, or, where the port between members can be reached from here too (2380), one that it shows other members. With -ThroughSsh the backups count that hosts take by themselves (Get-EtcdBackupSchedule).</maml:para>
-      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no host is logged in to unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
+      <maml:para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows clients, or, where the port between members can be reached from here too (2380), one that it shows other members.</maml:para>
+      <maml:para>If the topology has a backup schedule, missing, failing or stale backups make the cluster Degraded (Get-EtcdBackupSchedule). If it lists control plane hosts, so does an API server certificate that is invalid, expires within 30 days or could not be checked. Both checks log in to the hosts. If it lists no control plane hosts, Notes and a warning say that the certificate was not checked.</maml:para>
+      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no other login is made unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -15120,6 +15087,18 @@
           </dev:type>
           <dev:defaultValue>what ~/.ssh/config says</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ControlPlane</maml:name>
+          <maml:description>
+            <maml:para>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdSshTarget[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>none</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SshUser</maml:name>
           <maml:description>
@@ -15570,6 +15549,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>what ~/.ssh/config says</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ControlPlane</maml:name>
+          <maml:description>
+            <maml:para>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdSshTarget[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>none</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SshUser</maml:name>
@@ -16022,6 +16013,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>what ~/.ssh/config says</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ControlPlane</maml:name>
+        <maml:description>
+          <maml:para>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdSshTarget[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SshUser</maml:name>
@@ -16860,9 +16863,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>No workstation is needed for it. At each time the leader's host saves the data and checks it; the others leave it to that one. Without a leader each saves what it has. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is not taken.</maml:para>
+      <maml:para>No workstation is needed for it. At each time the leader's host saves the data, checks it, and records that in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no leader. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is not taken.</maml:para>
       <maml:para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdSnapshot brings the newest to the workstation, as whole backups.</maml:para>
-      <maml:para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now. Run it again after members were added or have another address, or to change interval and number; what is right already stays as it is. Uninstall-EtcdMember and Uninstall-EtcdCluster end it, and leave the backups.</maml:para>
+      <maml:para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</maml:para>
+      <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -16925,7 +16929,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>6h</dev:defaultValue>
+          <dev:defaultValue>the topology's, or 6h</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepLast</maml:name>
@@ -16937,7 +16941,7 @@
             <maml:name>Int32</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>8</dev:defaultValue>
+          <dev:defaultValue>the topology's, or 8</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -17058,7 +17062,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>6h</dev:defaultValue>
+        <dev:defaultValue>the topology's, or 6h</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepLast</maml:name>
@@ -17070,7 +17074,7 @@
           <maml:name>Int32</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>8</dev:defaultValue>
+        <dev:defaultValue>the topology's, or 8</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -21598,6 +21602,7 @@
     <maml:description>
       <maml:para>One row an endpoint that is named by an API server's manifest or by kubeadm's configuration, and one a member that is missing there: Ok, Missing, NotMember (it has left, or is of another cluster), WrongPort, NotHttps. Where an API server runs with other endpoints than its manifest has, those are shown, too. Nothing is changed; Update-EtcdExternalConfig mends what is wrong.</maml:para>
       <maml:para>kubeadm's configuration is the ConfigMap kubeadm-config, read through kubectl on one of the hosts; -KubeadmConfigPath names a file in its place. Whether the members answer an API server is told by Test-EtcdClusterHealth -From HOST -Client ApiServer.</maml:para>
+      <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -21610,18 +21615,6 @@
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -21721,18 +21714,6 @@
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -21843,18 +21824,6 @@
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ControlPlane</maml:name>
-        <maml:description>
-          <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSshTarget[]</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -21990,7 +21959,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Is a member missing, or one named that has left? ----------</maml:title>
-        <dev:code>$topology | Test-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11 | Where-Object State -NE Ok</dev:code>
+        <dev:code>$topology | Test-EtcdExternalConfig | Where-Object State -NE Ok</dev:code>
         <dev:remarks>
           <maml:para>What is not right, if anything.</maml:para>
           <maml:para></maml:para>
@@ -21998,7 +21967,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Fail a nightly job when it is wrong ----------</maml:title>
-        <dev:code>if (-not ($topology | Test-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10 -Quiet)) { exit 1 }</dev:code>
+        <dev:code>if (-not ($topology | Test-EtcdExternalConfig -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
           <maml:para>One Boolean for all hosts.</maml:para>
           <maml:para></maml:para>
@@ -24949,7 +24918,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The manifest goes first, out of the folder whose every file the kubelet runs; then etcd's end is waited for. Only then the kubelet's drop-in and configuration, the certificates of the page's lists, kubeadmcfg.yaml and the member's data are renamed to lie beside their places with a time stamp in UTC, and the kubelet is restarted. What was half built is taken apart as far as it is there; a second run says Unchanged. A timer of Register-EtcdBackupSchedule is removed; the backups on the host stay.</maml:para>
+      <maml:para>The manifest goes first, out of the folder whose every file the kubelet runs; then etcd's end is waited for. Only then the kubelet's drop-in and configuration, the certificates of the page's lists, kubeadmcfg.yaml and the member's data are renamed to lie beside their places with a time stamp in UTC, and the kubelet is restarted. What was half built is taken apart as far as it is there; a second run says Unchanged. A timer of Register-EtcdBackupSchedule is removed; the backups on the host stay. The topology keeps the schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
       <maml:para>All members' hosts are looked at first. A removal by which the running cluster stops answering is refused without -AllowQuorumLoss, and so is one where too few others can be asked. The leadership is moved away first. The members that stay still count this one as theirs: their cluster's size does not change by this.</maml:para>
       <maml:para>To put a member back, rename its data back first, then run Install-EtcdCluster: a member that its cluster knows does not start with an empty directory ("has already been bootstrapped" in etcd's log).</maml:para>
     </maml:description>
@@ -25762,7 +25731,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The timer and its script are removed. The backups stay on the hosts, in /var/lib/etcdha/backups.</maml:para>
+      <maml:para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the hosts, in /var/lib/etcdha/backups.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -26049,6 +26018,7 @@
       <maml:para>New keys and certificates are made in the staging folder and brought to the host together. etcd reads them anew for each connection. Each result was seen: the member serves the new certificate, takes the new client, and every member that served before still does. Only then the next one follows; after one that fails no other is touched.</maml:para>
       <maml:para>It works when everything has expired, when files are missing, and after an earlier run was interrupted: run it again. Before anything is touched every host is looked at, and refused where the staging folder's CA is not the one its etcd trusts, or where the peer certificate would not name an address from which the host reaches the others.</maml:para>
       <maml:para>Where a CA elsewhere signed the requests of New-EtcdCertificateRequest, it makes new keys and requests, and the hosts keep what they have. Have the requests signed, take the answers with Import-EtcdCertificate, and run it again: then they are brought to the hosts.</maml:para>
+      <maml:para>After the members, the topology's control plane hosts get the API servers' client certificate, and every member is queried from each of them with it. A control plane host that cannot be reached is an error and does not stop the renewal on the other hosts. If the topology lists no control plane hosts, a warning says that their certificate was not checked.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -26191,18 +26161,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>the topology's</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>Hosts of the control plane that get the API servers' client certificate, too, once all members are done: [user@]host[:port], or what New-EtcdSshTarget makes. Then every member is asked from there as that client, a row each.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
@@ -26373,18 +26331,6 @@
         </dev:type>
         <dev:defaultValue>the topology's</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ControlPlane</maml:name>
-        <maml:description>
-          <maml:para>Hosts of the control plane that get the API servers' client certificate, too, once all members are done: [user@]host[:port], or what New-EtcdSshTarget makes. Then every member is asked from there as that client, a row each.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSshTarget[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
@@ -26488,10 +26434,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 4: With the clients on the control plane ----------</maml:title>
-        <dev:code>$topology | Update-EtcdCertificate -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</dev:code>
+        <maml:title>---------- Example 4: Renew only the API servers' client certificate ----------</maml:title>
+        <dev:code>$topology | Update-EtcdCertificate -Name apiserver-etcd-client</dev:code>
         <dev:remarks>
-          <maml:para>The API servers use their new certificate without a restart, too.</maml:para>
+          <maml:para>The API servers use their new certificate without a restart.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -26529,7 +26475,7 @@
       <maml:para>How far a rotation is stands in the staging folder: interrupted or failed, the same command goes on with it, from any workstation that has the folder. Until the last pass has come to its end -Undo leads back to the old CA. In a cluster that is not right none is begun. First a verified snapshot is saved in the staging folder; it holds every secret of the cluster. At the end all members must have the same data.</maml:para>
       <maml:para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
       <maml:para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members together; API servers must be restarted afterwards.</maml:para>
-      <maml:para>API servers on the hosts of -ControlPlane get what they need in each pass. They read the CA only when they start: before the second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or -ControlPlane. Once the third pass was begun, all that holds for -Undo, too.</maml:para>
+      <maml:para>API servers on the topology's control plane hosts get what they need in each pass. They read the CA only at start: before the second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -26665,18 +26611,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>Hosts of the control plane: they get the CAs' certificate and the API servers' client certificate in each pass, and every member is asked from there as that client. [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownClient</maml:name>
@@ -26818,18 +26752,6 @@
           <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
           <dev:type>
             <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>Hosts of the control plane: they get the CAs' certificate and the API servers' client certificate in each pass, and every member is asked from there as that client. [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -27016,18 +26938,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ControlPlane</maml:name>
-        <maml:description>
-          <maml:para>Hosts of the control plane: they get the CAs' certificate and the API servers' client certificate in each pass, and every member is asked from there as that client. [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSshTarget[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KnownClient</maml:name>
         <maml:description>
           <maml:para>Addresses of clients on other hosts that will have a certificate by the CA that is to remain, and trust it.</maml:para>
@@ -27109,7 +27019,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Pass by pass ----------</maml:title>
-        <dev:code>$topology | Update-EtcdCertificateAuthority -Pass Trust -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</dev:code>
+        <dev:code>$topology | Update-EtcdCertificateAuthority -Pass Trust</dev:code>
         <dev:remarks>
           <maml:para>Then the API servers are restarted, other clients are given the staging folder's pki/etcd/ca.crt, and the command is run again without -Pass.</maml:para>
           <maml:para></maml:para>
@@ -27858,6 +27768,7 @@
       <maml:para>One host after the other, those first whose API server is not ready. First every member is asked from there, as the API server's client; only when all answer, its client files are placed where they are missing or not right, and --etcd-servers in /etc/kubernetes/manifests/kube-apiserver.yaml names the members. Nothing else in the manifest changes, and the old one stays in /etc/kubernetes. The kubelet restarts the API server, which must answer at /readyz before the next host follows. Where it does not, the old manifest is put back and no other host is touched.</maml:para>
       <maml:para>kubeadm's own record, the ConfigMap kubeadm-config, gets the endpoints last, through kubectl on one of the hosts. Where that cannot be done it stays as it was, and a warning says what to write there.</maml:para>
       <maml:para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</maml:para>
+      <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -27870,18 +27781,6 @@
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ControlPlane</maml:name>
-          <maml:description>
-            <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -28014,18 +27913,6 @@
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ControlPlane</maml:name>
-        <maml:description>
-          <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSshTarget[]</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -28176,7 +28063,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Once a member was added ----------</maml:title>
-        <dev:code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology; $topology | Update-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10, ubuntu@10.0.0.11</dev:code>
+        <dev:code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology; $topology | Update-EtcdExternalConfig</dev:code>
         <dev:remarks>
           <maml:para>One row a host, and one for kubeadm's configuration.</maml:para>
           <maml:para></maml:para>
@@ -28184,9 +28071,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: See first what would change ----------</maml:title>
-        <dev:code>$topology | Update-EtcdExternalConfig -ControlPlane ubuntu@10.0.0.10 -WhatIf</dev:code>
+        <dev:code>$topology | Update-EtcdExternalConfig -WhatIf</dev:code>
         <dev:remarks>
-          <maml:para>Looks at the host and changes nothing.</maml:para>
+          <maml:para>Inspects the hosts and changes nothing.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
