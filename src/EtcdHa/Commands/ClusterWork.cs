@@ -11,6 +11,7 @@ using EtcdHa.Core.Reporting;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
 using EtcdHa.Errors;
 

@@ -26,7 +26,8 @@ internal static class BootstrapRule
         }
 
         string names = string.Join(", ", startable.Select(h => h.Member));
-        return new EtcdClusterException("BootstrapRefused", facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
+        return NotMounted(startable)
+            ?? new EtcdClusterException("BootstrapRefused", facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
     }
 
     /// <summary>Refuses to write the manifest of a member that has lost its data. Raft requires a member to remember its votes and its
@@ -38,9 +39,13 @@ internal static class BootstrapRule
             h => request.IsAimedAt(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
             ? NextStartRule.DataUnavailable(lost.HostName, facts.Topology, lost.Member, lost.Etcd)
-                ?? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
+                ?? NotMounted([lost]) ?? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
             : null;
     }
+
+    // The data is not lost if its file system is only not mounted, so the advice to restore or repair would be wrong.
+    private static EtcdHaException? NotMounted(IEnumerable<InspectedHost> hosts)
+        => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
     // A manifest of the first build lists the members of that time. Their quorum is smaller if the cluster has grown since.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)

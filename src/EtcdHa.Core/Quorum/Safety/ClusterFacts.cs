@@ -100,7 +100,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
         return host.Etcd.Settings is not { } settings ? HostRole.Empty
             : IsTokenKnown && !HasToken(host) && !hasOwnCertificate && TrustsStagedCa(host) != true ? HostRole.Foreign
-            : (settings["data-dir"] ?? Topology.DataDirectory) != Topology.DataDirectory
+            : NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
                 || (settings["wal-dir"] is { } log && log != host.Member.ExtraValue(Topology, "wal-dir")) ? HostRole.Unknown
             : HostRole.Empty;
     }
