@@ -63,7 +63,7 @@ internal sealed class ClusterStatusReader(
     private async Task<EtcdClusterStatus> AskAsync(
         EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
-        topology = RecordedSettings.Apply(StagedTopology.Resolve(topology, stagingPath), stagingPath);
+        topology = RecordedFields.Resolve(topology, stagingPath);
         using var connections = new SshConnectionPool();
         ISshConnector pooled = connections.Through(_ => connector);
         await using var allHosts = new ClusterHosts(pooled, member => targets.Resolve(member, topology));

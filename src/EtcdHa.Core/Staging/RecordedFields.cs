@@ -5,12 +5,10 @@ namespace EtcdHa.Core.Staging;
 /// <summary>The fields that commands record in the topology file and its staged copy. A topology in a variable may predate them.</summary>
 internal static class RecordedFields
 {
-    // The recorded fields other than the cluster ID and the token. Copy takes the topology and the source of the field.
-    private static readonly (Func<EtcdTopology, bool> IsUnset, Func<EtcdTopology, EtcdTopology, EtcdTopology> Copy)[] Decisions =
-    [
-        (t => t.CaKeyHost is null, (t, source) => source.CaKeyHost is EtcdTopology.NoCaKeyHost || t.Members.Any(source.HoldsCaKey)
-            ? t with { CaKeyHost = source.CaKeyHost } : t),
-    ];
+    /// <summary>The topology with everything that commands have recorded in its file and in the staging folder.</summary>
+    /// <exception cref="EtcdStagingException">Those of <see cref="StagedTopology.Resolve"/>.</exception>
+    public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
+        => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
 
     /// <summary>Takes the recorded fields from the topology's file as it is now, if that file still describes the cluster.</summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
@@ -21,7 +19,10 @@ internal static class RecordedFields
             return topology;
         }
 
-        topology = Decisions.Aggregate(topology, (t, d) => d.Copy(t, file));
+        topology = topology with
+        {
+            CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
+        };
 
         // If the staged copy confirms the topology's ID, the file is the one that is behind: a command could not write it.
         if (file.ClusterId == topology.ClusterId
@@ -38,8 +39,4 @@ internal static class RecordedFields
             IsTokenGenerated = file.IsTokenGenerated,
         };
     }
-
-    /// <summary>For a topology without a file, takes the decisions that it leaves unset from the staged copy.</summary>
-    public static EtcdTopology FromStaged(EtcdTopology topology, EtcdTopology staged)
-        => topology.Path is null ? Decisions.Where(d => d.IsUnset(topology)).Aggregate(topology, (t, d) => d.Copy(t, staged)) : topology;
 }

@@ -16,7 +16,7 @@ internal static class StagedTopology
             return topology;
         }
 
-        topology = RecordedFields.FromStaged(WithCaKeyHost(topology, staged), staged);
+        topology = WithCaKeyHost(topology, staged);
         string refresh = RefreshCommand.For(topology, stagingPath);
         if (IsUndecided(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsUndecided(topology)))
         {

@@ -99,7 +99,7 @@ public sealed class GetEtcdTopologyCommand : PSCmdlet
             return;
         }
 
-        EtcdTopology topology = StagedTopology.Resolve(RecordedFields.FromFile(given, staging), staging);
+        EtcdTopology topology = RecordedFields.Resolve(given, staging);
         if (!EtcdIds.AreKnown(topology))
         {
             WriteWarning(

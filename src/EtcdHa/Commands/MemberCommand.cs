@@ -144,9 +144,8 @@ public abstract class MemberCommand : AsyncCmdlet
 
         // PowerShell also sets a record's properties: what was changed by hand is checked like a file.
         TopologyRules.Validate(topology);
-        EtcdTopology current = RecordedFields.FromFile(topology, staging);
-        EtcdTopology resolved = Staging == StagingUse.None ? current
-            : RecordedSettings.Apply(StagedTopology.Resolve(current, staging), staging);
+        EtcdTopology resolved =
+            Staging == StagingUse.None ? RecordedFields.FromFile(topology, staging) : RecordedFields.Resolve(topology, staging);
         KnownTopology[] sharing = [.. _known.Where(k => k.Staging == staging)];
         if (sharing.FirstOrDefault(k => StagedTopology.AreEqual(k.Resolved, resolved)) is { } equal)
         {

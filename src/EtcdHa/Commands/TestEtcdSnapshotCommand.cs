@@ -134,7 +134,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         else if (_files.Count > 0)
         {
             var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, null, null));
-            EtcdTopology topology = StagedTopology.Resolve(RecordedFields.FromFile(Live, _staging), _staging);
+            EtcdTopology topology = RecordedFields.Resolve(Live, _staging);
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, HostsAtOnce, "Asking the members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);

@@ -39,6 +39,40 @@ public sealed class HostIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void F01_Rule4_No_command_restarts_or_removes_a_member_whose_data_is_not_where_the_topology_says()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        HostChangingCommands.Prepare(folder);
+        Hosts[1].Root($$"""
+            mv {{Manifest}} /var/tmp/etcd.yaml
+            while pgrep -x etcd >/dev/null; do sleep 0.1; done
+            cp -a /var/lib/etcd /var/lib/etcd.moved
+            sed -i 's,^      path: /var/lib/etcd$,&.moved,' /var/tmp/etcd.yaml
+            mv /var/tmp/etcd.yaml {{Manifest}}
+            """);
+        Hosts[1].Settle();
+
+        HostChangingCommands.Run(folder, "infra1", [.. Hosts.Take(3)], "DataDirectoryMismatch", new()
+        {
+            ["Add-EtcdMember"] = "-WhatIf",
+            ["Clear-EtcdAlarm"] = "",
+            ["Copy-EtcdClientFiles"] = "",
+            ["Copy-EtcdMemberFiles"] = "",
+            ["Install-EtcdImage"] = "",
+            ["Install-EtcdKubeletService"] = "",
+            ["Move-EtcdLeader"] = "-WhatIf",
+            ["Repair-EtcdMember"] = "EtcdMemberServes",
+            ["Restore-EtcdCluster"] = "EtcdStillServes",
+            ["Start-EtcdMember"] = "",
+            ["Test-EtcdSnapshot"] = "-WhatIf",
+            ["Unlock-EtcdHost"] = "",
+            ["Unregister-EtcdBackupSchedule"] = "",
+            ["Update-EtcdCertificate"] = "-WhatIf",
+            ["Update-EtcdExternalConfig"] = "-WhatIf",
+        });
+    }
+
+    [LabFact]
     public void D6_Members_that_were_repaired_start_on_their_own_data()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());

@@ -34,12 +34,12 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>The data's own member list, each entry cut after its peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c> (etcd:
+    /// <summary>The data's own member list, one line for each entry, cut after its peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c> (etcd:
     /// membership.Member, stored as JSON). Reading it scans the database, so it is read only where no manifest names the member.</summary>
-    public IReadOnlyList<string> Listed { get; init; } = [];
+    public string Listed { get; init; } = "";
 
     /// <summary>Whether the data's own member list has the data's member ID at this peer URL.</summary>
-    public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Any(
+    public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Split('\n').Any(
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
 
@@ -88,7 +88,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
                 ? DateTimeOffset.FromUnixTimeSeconds(seconds)
                 : null)
         {
-            Listed = answer.Values("listed"),
+            Listed = string.Join('\n', answer.Values("listed")),
             MissingMount = MissingMount.Read(answer),
         };
     }

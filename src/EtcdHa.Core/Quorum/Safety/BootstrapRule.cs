@@ -26,7 +26,7 @@ internal static class BootstrapRule
         }
 
         string names = string.Join(", ", startable.Select(h => h.Member));
-        return NotMounted(startable)
+        return (EtcdHaException?)NotMounted(startable)
             ?? new EtcdClusterException("BootstrapRefused", facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
     }
 
@@ -38,13 +38,12 @@ internal static class BootstrapRule
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsAimedAt(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
-            ? NextStartRule.DataUnavailable(lost.HostName, facts.Topology, lost.Member, lost.Etcd)
-                ?? NotMounted([lost]) ?? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
+            ? NotMounted([lost]) ?? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
             : null;
     }
 
     // The data is not lost if its file system is only not mounted, so the advice to restore or repair would be wrong.
-    private static EtcdHaException? NotMounted(IEnumerable<InspectedHost> hosts)
+    private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
     // A manifest of the first build lists the members of that time. Their quorum is smaller if the cluster has grown since.

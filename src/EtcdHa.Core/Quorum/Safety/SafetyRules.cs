@@ -9,8 +9,25 @@ internal static class SafetyRules
         => UnfinishedRule.OfRestore(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
+            ?? OfNextStart(facts, request)
             ?? BootstrapRule.OfQuorum(facts, request)
             ?? UnfinishedRule.OfOthers(facts, request)
             ?? FreshnessRule.OfContent(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
+
+    // The quorum guard applies these rules to each member before it stops or starts. An operation that changes other things before that
+    // point, or that works on several members in turn, is refused here already.
+    private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
+    {
+        NextStartRule.Check? check = request.Operation switch
+        {
+            ClusterOperation.RotateCa => NextStartRule.Refusal,
+            ClusterOperation.Upgrade or ClusterOperation.ChangeMember => NextStartRule.WithNewManifest,
+            ClusterOperation.UninstallCluster => NextStartRule.ForRemoval,
+            ClusterOperation.ScheduleBackups => NextStartRule.DataElsewhere,
+            _ => null,
+        };
+        return facts.Hosts.Where(h => request.IsAimedAt(h.Member)).Select(h => check?.Invoke(h.HostName, facts.Topology, h.Member, h.Etcd))
+            .FirstOrDefault(refusal => refusal is not null);
+    }
 }
