@@ -42,7 +42,7 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Adding a member";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.AddMember;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.AddMember, members);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -42,7 +42,7 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
 
     private protected override string Activity => "Clearing alarms";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -39,7 +39,8 @@ public sealed class CopyEtcdMemberFilesCommand : GovernedCommand
 
     private protected override string Activity => "Copying member files";
 
-    private protected override ClusterOperation? Operation => Force ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(Force ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles, members);
     private protected override string Effect => "Copy kubeadmcfg.yaml and certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
 

@@ -30,7 +30,7 @@ public sealed class GetEtcdPlanCommand : PlanCommand
 {
     private protected override string Activity => "Planning";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Install;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -60,7 +60,7 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
 
     private protected override string Activity => "Installing the cluster";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Install;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
 
     // With -Force nothing is asked, but -WhatIf and -Confirm still mean what they say.
     private protected override void Collect()

@@ -35,7 +35,7 @@ public sealed class InstallEtcdImageCommand : HostCommand
 
     private protected override string Activity => "Pulling the etcd image";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Auxiliary;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override string Effect => "Pull the etcd image";
 
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);

@@ -42,7 +42,7 @@ public sealed class InstallEtcdKubeletServiceCommand : GovernedCommand
 
     private protected override string Activity => "Configuring the kubelet";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.ConfigureKubelet;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureKubelet, members);
     private protected override string Effect => "Place the kubelet's drop-in and configuration, restart the kubelet when they changed";
 
     private protected override async Task RunAsync(

@@ -47,7 +47,7 @@ public sealed class InstallEtcdStaticPodCommand : GovernedCommand
 
     private protected override string Activity => "Installing the etcd static pod";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Install;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
     private protected override string Effect => "Place the etcd static pod manifest";
 
     private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);

@@ -120,11 +120,11 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
 
     private async Task RunAsync(EtcdPlan plan, ClusterWork cluster, CancellationToken cancellationToken)
     {
-        // A plan file says which hosts are connected to, so an edited one is refused before the guard connects to them.
-        PlanRunner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
-        await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         if (await cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf))
         {
+            // A plan file says which hosts are connected to, so an edited one is refused before the guard connects to them.
+            PlanRunner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
+            await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _run, cancellationToken);
             var run = new ClusterRun(cluster, _run!, TimeoutSec, HealthTimeoutSec, AllowQuorumLoss);
             Action<EtcdPlanStepResult>? row = PassThru ? null : cluster.Pipeline.WriteObject;
             EtcdRun ended = await run.RunAsync(plan, row, cancellationToken);

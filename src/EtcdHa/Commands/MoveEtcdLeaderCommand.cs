@@ -26,7 +26,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
 
     private protected override string Activity => "Moving the leadership";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -35,7 +35,7 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Moving a member";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.ChangeMember;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ChangeMember, members);
     private protected override bool MayLoseQuorum => AllowQuorumLoss;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

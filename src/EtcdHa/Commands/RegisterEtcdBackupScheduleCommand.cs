@@ -42,7 +42,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
 
     private protected override string Activity => "Registering backups";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.ScheduleBackups;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ScheduleBackups, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -47,9 +47,8 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Removing a member";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.RemoveMember;
-
-    private protected override ChangeRequest Adjust(ChangeRequest request) => request with { MayFinishUpgrade = FinishUpgrade };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.RemoveMember, members) { MayFinishUpgrade = FinishUpgrade };
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

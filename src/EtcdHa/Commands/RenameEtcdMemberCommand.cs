@@ -31,7 +31,7 @@ public sealed class RenameEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Renaming a member";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.ChangeMember;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ChangeMember, members);
     private protected override bool MayLoseQuorum => AllowQuorumLoss;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -61,9 +61,8 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Repairing a member";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.RepairMember;
-
-    private protected override ChangeRequest Adjust(ChangeRequest request) => request with { MayFinishUpgrade = FinishUpgrade };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.RepairMember, members) { MayFinishUpgrade = FinishUpgrade };
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -35,7 +35,7 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
 
     private protected override string Activity => "Restarting members";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Operate;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

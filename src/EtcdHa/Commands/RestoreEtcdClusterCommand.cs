@@ -78,16 +78,14 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
 
     private protected override string Activity => "Restoring the cluster";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Restore;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
 
     // The new cluster has a token of its own, whatever topology and staging folder say by now.
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()
         => _snapshotPath = Snapshot.Length > 0 ? FilePaths.Existing(this, Snapshot, literal: true)[0] : "";
-
-    private protected override ChangeRequest Adjust(ChangeRequest request)
-        => request with { Targets = [.. request.Targets.Where(member => !LostMember.Contains(member.Name))] };
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

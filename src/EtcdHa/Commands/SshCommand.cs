@@ -13,6 +13,7 @@ public abstract class SshCommand : MemberCommand
 {
     private SshTargetResolver? _targets;
     private SshConnectionLease? _connections;
+    private bool _mayWrite;
 
     /// <summary>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host,
     /// and given to sudo when it asks. Jump hosts do not get it.</summary>
@@ -27,13 +28,6 @@ public abstract class SshCommand : MemberCommand
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
-    /// <summary>What the cmdlet does to the members' hosts; null for a cmdlet that does not change them. With an operation, the cmdlet
-    /// passes the cluster guard before its own work starts.</summary>
-    private protected virtual ClusterOperation? Operation => null;
-
-    /// <summary>True if the cmdlet may write: it has -WhatIf, and that is not in effect.</summary>
-    private protected bool MayWrite { get; private set; }
-
     /// <summary>Decides how a host is reached.</summary>
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
@@ -42,7 +36,7 @@ public abstract class SshCommand : MemberCommand
     protected sealed override void BeginProcessing()
     {
         _connections = RunspaceConnections.Take();
-        MayWrite = MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") && !IsWhatIf;
+        _mayWrite = MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") && !IsWhatIf;
         Begin();
     }
 
@@ -58,13 +52,15 @@ public abstract class SshCommand : MemberCommand
     {
     }
 
-    /// <summary>Adds the cmdlet's own parameters to what the cluster guard is asked.</summary>
-    private protected virtual ChangeRequest Adjust(ChangeRequest request) => request;
+    /// <summary>What the cmdlet does to the hosts of the chosen members; null for a cmdlet that does not change them. A cmdlet that
+    /// returns a request passes the cluster guard before its own work starts.</summary>
+    private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
     /// <summary>Passes the cluster guard, if the cmdlet changes hosts.</summary>
-    private protected Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Operation is { } operation
-        ? cluster.GuardAsync(Adjust(new(operation, cluster.Members)), MayWrite ? ThisRun : null, cancellationToken)
-        : Task.CompletedTask;
+    private protected Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+        => ChangeOf(cluster.Members) is { } request
+            ? cluster.GuardAsync(request, _mayWrite ? ThisRun : null, cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Connects to hosts, or uses the connection that an earlier cmdlet of the pipeline opened. One connector a command: it asks
     /// for each passphrase once.</summary>

@@ -32,7 +32,7 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
 
     private protected override string Activity => "Stopping members";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Stop;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Stop, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)

@@ -26,7 +26,7 @@ public sealed class UndoEtcdUpdateCommand : UpdateCommand
 {
     private protected override string Activity => "Going back to the old etcd";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Upgrade;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Upgrade, members);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

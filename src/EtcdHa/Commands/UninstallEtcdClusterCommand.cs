@@ -25,7 +25,7 @@ public sealed class UninstallEtcdClusterCommand : UninstallCommand
 {
     private protected override string Activity => "Removing the cluster";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.UninstallCluster;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.UninstallCluster, members);
 
     // -Member is there because every step has it, and results of earlier steps bring their own: what means some members must not end in a
     // cluster without its quorum.

@@ -32,7 +32,7 @@ public sealed class UninstallEtcdMemberCommand : UninstallCommand
 {
     private protected override string Activity => "Removing members";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Stop;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Stop, members);
 
     private protected override void Check(EtcdTopology topology)
     {

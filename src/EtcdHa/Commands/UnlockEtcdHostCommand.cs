@@ -21,7 +21,7 @@ public sealed class UnlockEtcdHostCommand : HostCommand
 {
     private protected override string Activity => "Breaking locks";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Auxiliary;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override string Effect => "Take the host's lock away from the run that holds it";
 
     private protected override async Task RunAsync(

@@ -18,7 +18,7 @@ public sealed class UnregisterEtcdBackupScheduleCommand : ClusterCommand
 {
     private protected override string Activity => "Ending backups";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Auxiliary;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -80,7 +80,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
 
     private protected override string Activity => "Replacing the certificate authority";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.RotateCa;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.RotateCa, members);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -75,7 +75,8 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
 
     private protected override string Activity => "Renewing certificates";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.RenewCertificates;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.RenewCertificates, members);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -72,7 +72,7 @@ public sealed class UpdateEtcdClusterCommand : UpdateCommand
 
     private protected override string Activity => "Updating etcd";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.Upgrade;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Upgrade, members);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

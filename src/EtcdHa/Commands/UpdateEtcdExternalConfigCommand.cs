@@ -50,7 +50,7 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
 
     private protected override string Activity => "Updating the control plane";
 
-    private protected override ClusterOperation? Operation => ClusterOperation.ConfigureClients;
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureClients, members);
 
     private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
 

@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 using static EtcdHa.Lab.Tests.Lab.MemberData;
 
 namespace EtcdHa.Lab.Tests;
@@ -70,8 +71,8 @@ public sealed class BootstrapTests(OwnClusters clusters)
             ["Uninstall-EtcdCluster"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",
             ["Unregister-EtcdBackupSchedule"] = "",
-            ["Update-EtcdCertificate"] = "HostAuthorityDiffers",
-            ["Update-EtcdExternalConfig"] = "EtcdMembersUnknown",
+            ["Update-EtcdCertificate"] = "RenewalAuthorityDiffers",
+            ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
         });
 
         LoseHost(Hosts[0]);
@@ -95,7 +96,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D15_Only_the_first_build_writes_the_state_new_and_a_member_that_does_not_run_was_not_restarted()
+    public void Only_the_first_build_writes_the_state_new_and_all_members_can_be_switched_to_existing()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         Assert.All(Hosts, host => Assert.Equal("new", StateOf(host)));
@@ -106,11 +107,19 @@ public sealed class BootstrapTests(OwnClusters clusters)
         folder.Succeed("T | Install-EtcdCluster -DisableBootstrap -SkipHostCheck");
         Assert.All(Hosts, host => Assert.Equal("existing", StateOf(host)));
         folder.RequireNoDrift();
+    }
 
+    [LabFact]
+    public void D15_A_member_that_does_not_run_is_not_reported_as_restarted()
+    {
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         Parallel.ForEach(Hosts.Skip(1), host => host.Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)"));
-        var restart = folder.Run("T | Restart-EtcdMember -Member infra1, infra2 -HealthTimeoutSec 20");
+
+        // Without a quorum the restart is allowed after 30 seconds.
+        ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeoutSec 45");
+
         Assert.Empty(restart.Output);
-        Assert.Equal(["EtcdNotBack", "EtcdNotBack"], restart.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]));
+        Assert.StartsWith("EtcdNotBack,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 
     private static string StateOf(LabHost host) => host.Root($"sed -n 's/.*--initial-cluster-state=//p' {Manifest}");

@@ -68,7 +68,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
             ["Unlock-EtcdHost"] = "",
             ["Unregister-EtcdBackupSchedule"] = "",
             ["Update-EtcdCertificate"] = "-WhatIf",
-            ["Update-EtcdExternalConfig"] = "-WhatIf",
+            ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
         });
     }
 

@@ -38,7 +38,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
             ["Uninstall-EtcdMember"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",
             ["Unregister-EtcdBackupSchedule"] = "",
-            ["Update-EtcdExternalConfig"] = "-WhatIf",
+            ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
         });
 
         // The API servers' certificate is not replaced by an older one either.

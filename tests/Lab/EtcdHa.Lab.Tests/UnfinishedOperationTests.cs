@@ -31,7 +31,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         ["Uninstall-EtcdMember"] = "-WhatIf",
         ["Unlock-EtcdHost"] = "",
         ["Unregister-EtcdBackupSchedule"] = "",
-        ["Update-EtcdExternalConfig"] = "-WhatIf",
+        ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
     };
 
     [LabFact]

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.StaticPods;
+using EtcdHa.Core.Topology;
 using static EtcdHa.Core.Hosts.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Hosts.Preflight;
@@ -45,9 +46,11 @@ internal sealed class ManifestCheck : IHostCheck
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Manifest;
         const string Remedy = "Install-EtcdStaticPod replaces it, which starts etcd anew.";
         const string Empty = "is empty, as a power cut leaves a file that was not synced";
+        string desired = EtcdManifest.Write(subject.Topology, subject.Member);
         return found.Kind == PathKind.Absent ? Pass(Kind, "not there yet")
             : found.Kind != PathKind.File ? Error(Kind, "is no regular file", "Move it out of the folder.")
-            : found.Sha256 == Sha256(EtcdManifest.Write(subject.Topology, subject.Member)) ? Pass(Kind, "there, and the topology's own")
+            : found.Sha256 == Sha256(desired) || found.Sha256 == Sha256(InitialClusterState.Opposite(desired))
+                ? Pass(Kind, "there, and the topology's own")
             : Warn(Kind, found.Sha256 == Sha256("") ? Empty : "there, and not what the topology makes", Remedy)
                 with
             { IsMended = true };

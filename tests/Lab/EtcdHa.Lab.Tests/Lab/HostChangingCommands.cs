@@ -10,6 +10,8 @@ internal static class HostChangingCommands
     // $member is the member that the situation is about. The lab's last host is spare. ./plan.json and ./snapshot.db come from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
     {
+        // First, because a row that records something in the topology makes the saved plan obsolete.
+        ["Invoke-EtcdPlan"] = "Import-EtcdPlan ./plan.json | Invoke-EtcdPlan",
         ["Add-EtcdMember"] = "T | Add-EtcdMember infra4=10.0.0.10",
         ["Clear-EtcdAlarm"] = "T | Clear-EtcdAlarm",
         ["Copy-EtcdClientFiles"] = "T | Copy-EtcdClientFiles ubuntu@10.0.0.10",
@@ -18,7 +20,6 @@ internal static class HostChangingCommands
         ["Install-EtcdImage"] = "T | Install-EtcdImage -Member $member",
         ["Install-EtcdKubeletService"] = "T | Install-EtcdKubeletService -Member $member",
         ["Install-EtcdStaticPod"] = "T | Install-EtcdStaticPod -Member $member",
-        ["Invoke-EtcdPlan"] = "Import-EtcdPlan ./plan.json | Invoke-EtcdPlan",
         ["Move-EtcdLeader"] = "T | Move-EtcdLeader",
         ["Move-EtcdMember"] = "T | Move-EtcdMember -Member $member -Address 10.0.0.98",
         ["Optimize-EtcdDatabase"] = "T | Optimize-EtcdDatabase -Member $member -Offline -MinimumFree 0 -MinimumFreePercent 0",
