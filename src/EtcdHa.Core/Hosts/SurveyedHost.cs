@@ -20,6 +20,8 @@ internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDi
 
     public bool IsEtcdRunning { get; init; }
 
+    public AppliedDecisions Decisions { get; init; } = AppliedDecisions.None;
+
     /// <summary>The host's kubeadmcfg.yaml; null if it is missing or invalid.</summary>
     public KubeadmEtcdConfig? Config { get; init; }
 
@@ -33,7 +35,8 @@ internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDi
     {
         HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.KubeadmConfigPath]);
-        HostAnswer answer = await session.AskAsync([query, texts], cancellationToken);
+        HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
+        HostAnswer answer = await session.AskAsync([query, texts, decisions], cancellationToken);
         HostEtcd etcd = answer.Of(query);
         string authority = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
         var files = new FoundHost(
@@ -46,6 +49,7 @@ internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDi
             MemberId = etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null,
             IsEtcdRunning = etcd.Own.Count > 0,
             Config = TryRead(files),
+            Decisions = answer.Of(decisions),
         };
     }
 

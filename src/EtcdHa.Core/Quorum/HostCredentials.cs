@@ -18,6 +18,15 @@ internal static class HostCredentials
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
+        // Cancelling a command closes its connection, so the hosts that are connected already are tried one at a time.
+        foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
+        {
+            if (await TryReadAsync(member, cancellationToken) is { } credentials)
+            {
+                return credentials;
+            }
+        }
+
         using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<EtcdClientCredentials?>> asked = [.. topology.Members.Select(m => TryReadAsync(m, found.Token))];
         while (asked.Count > 0)

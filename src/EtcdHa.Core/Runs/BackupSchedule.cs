@@ -99,9 +99,8 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
             members.Select(m => hosts.TryAskAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
 
         // If the hosts differ, take the schedule that deletes the fewest backups.
-        EtcdBackupScheduleSettings? schedule = found.Where(host => host is { IsOn: true, Interval: not null, KeepLast: not null })
-            .Select(host => new EtcdBackupScheduleSettings { Interval = host!.Interval!.Value, KeepLast = host.KeepLast!.Value })
-            .Where(BackupScheduleRules.IsValid).MaxBy(s => s.KeepLast);
+        EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsOn == true).Select(host => host!.Settings)
+            .MaxBy(s => s?.KeepLast);
         return schedule is null ? current : Record(current, schedule);
     }
 

@@ -6,6 +6,7 @@ using EtcdHa.Core.Locks;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Snapshots;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Runs;
 
@@ -21,6 +22,8 @@ internal sealed class ClusterGuard(
     // A command that takes its locks this soon has not waited for a confirmation, so a second inspection would find the same.
     private static readonly TimeSpan StillCurrent = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
 
     private ClusterFacts _facts = null!;
@@ -31,7 +34,8 @@ internal sealed class ClusterGuard(
 
     /// <summary>The topology to work with. It has the cluster's ID if the cluster has been bootstrapped, also where none was
     /// recorded.</summary>
-    public EtcdTopology Topology => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
+    public EtcdTopology Topology
+        => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
 
     /// <summary>The members whose hosts have none of the cluster's data.</summary>
     public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
@@ -63,7 +67,7 @@ internal sealed class ClusterGuard(
     /// Not for -WhatIf.</summary>
     public async Task SettleAsync(HostRun run, CancellationToken cancellationToken)
     {
-        if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.HasTopology: true })
+        if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
         {
             TopologyRecorder.RecordClusterId(topology, stagingPath, _facts.ClusterId!, run.Log.Warning);
         }
@@ -125,12 +129,16 @@ internal sealed class ClusterGuard(
         EtcdTopology known = topology with
         {
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
-            InitialClusterToken = topology.IsTokenGenerated && staged is not null ? staged.InitialClusterToken : topology.InitialClusterToken,
+            InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
         };
-        StagedFacts local = ReadStagingFolder() with { HasTopology = staged is not null };
+        StagedFacts local = ReadStagingFolder() with { Topology = staged };
         ClusterFacts facts = await WithMemberListAsync(
             new(known, local, [.. found.OfType<InspectedHost>()], clock.GetUtcNow()), cancellationToken);
-        return facts with { HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken) };
+        return facts with
+        {
+            HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken),
+            UnlistedMembers = facts.RunningClusterId is null ? await FindUnlistedMembersAsync(facts, cancellationToken) : [],
+        };
     }
 
     private StagedFacts ReadStagingFolder()
@@ -138,6 +146,7 @@ internal sealed class ClusterGuard(
         var folder = new StagingFolder(stagingPath);
         return new(stagingPath)
         {
+            HasCaKey = File.Exists(folder.AuthorityKeyPath),
             IsRotatingCa = new StagedRotation(folder).Begun is not null,
             Authority = StagedMember.ReadCertificate(folder, folder.AuthorityCertificatePath),
             Leaves = (from member in topology.Members
@@ -175,6 +184,41 @@ internal sealed class ClusterGuard(
         {
             // Without a client certificate the hosts' facts must do. A command that needs etcd's API reports this error itself.
             return facts;
+        }
+    }
+
+    // Without a quorum, the hosts' files say who the members were last. An address that is not in the topology belongs either to a host
+    // that is gone, which the operator has replaced in the topology, or to a live member that a stale topology does not know.
+    private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
+            async known => MemberUrl.Parse(known.PeerUrl)?.Host is { } address
+                && topology.Members.All(m => m.Address != address && m.DnsName != address) && await IsAliveAsync(new(address, address))
+                    ? $"{known.Name} at {known.PeerUrl}"
+                    : null));
+        return [.. found.OfType<string>()];
+
+        // The workstation may not know the host's SSH key, and the member may be stopped, so both ways are tried.
+        async Task<bool> IsAliveAsync(EtcdMember member)
+        {
+            HostEtcd? host = await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
+            await hosts.CloseAsync(member);
+            if (host is not null)
+            {
+                return host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == facts.ClusterId;
+            }
+
+            await using ClusterHealth health = newHealth();
+            try
+            {
+                // The name selects the client certificate in the staging folder.
+                EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
+                return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
+            }
+            catch (EtcdCertificateException)
+            {
+                return false;
+            }
         }
     }
 

@@ -52,7 +52,8 @@ internal sealed class ClusterRefresher(
             given with
             {
                 ClusterId = id,
-                CaKeyHost = CaKeyHostAmong([.. members.Select(m => m.Member)], isStagedOwn ? staged : null),
+                CaKeyHost = CaKeyHostOf(members, CaKeyHostAmong([.. members.Select(m => m.Member)], isStagedOwn ? staged : null)),
+                BackupSchedule = own.Select(h => h.Decisions.Schedule).MaxBy(s => s?.KeepLast) ?? given.BackupSchedule,
                 InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
                     : MostCommon(configured.Select(h => h.Files.Settings[MemberArguments.InitialClusterToken])),
                 IsTokenGenerated = configured.Length == 0 && stale.IsTokenGenerated,
@@ -86,6 +87,12 @@ internal sealed class ClusterRefresher(
 
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
+
+    // If the member that is supposed to have the CA key has its other files but not the key, somebody has moved or removed the key.
+    private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
+        => members.Any(m => m.Member.Name == decided && m.Host is { Authority: not null, Decisions.HasCaKey: false })
+            ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
+            : decided;
 
     // The CA key stays with its member through a rename, and leaves the cluster with a member that was removed.
     private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)

@@ -156,7 +156,8 @@ internal sealed class ClusterRestore(
 
         // The cluster has been in use since the interrupted run, so it no longer holds just the restored data.
         long written = hadStarted && result is { RestoredRevision: { } restored }
-            ? result.Revision - restored - (result.Revision >= revisions.First ? revisions.RaiseOf(source.Content?.Revision ?? restored) : 0)
+            ? result.Revision - restored
+                - (result.Revision >= revisions.First ? revisions.RaiseOf(source.Content?.Revision ?? restored) : 0)
             : 0;
 
         // The backup comes last, because it writes its record to etcd.

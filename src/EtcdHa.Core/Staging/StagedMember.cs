@@ -58,7 +58,10 @@ internal static class StagedMember
             ? new StagedClient(stagingPath, member, files, CertificateChecks.NotAfterOf(certificate)!.Value)
             {
                 WrittenAt = File.GetLastWriteTimeUtc(folder.CertificatePath(member, profile.Name)),
-                Known = [.. topology.Members.Select(m => ReadCertificate(folder, folder.CertificatePath(m, profile.Name))?.Document?.Sha256)],
+                Known =
+                [
+                    .. topology.Members.Select(m => ReadCertificate(folder, folder.CertificatePath(m, profile.Name))?.Document?.Sha256),
+                ],
             }
             : throw new EtcdCertificateException(
                 "ClientFilesWrong", folder.CertificatesFolder(member), string.Join("; ", findings))

@@ -48,6 +48,7 @@ internal static class TopologyChanges
     {
         ClusterId = refreshed.ClusterId,
         CaKeyHost = refreshed.CaKeyHost,
+        BackupSchedule = refreshed.BackupSchedule,
         InitialClusterToken = refreshed.InitialClusterToken,
         IsTokenGenerated = refreshed.IsTokenGenerated,
         ImageRepository = refreshed.ImageRepository,

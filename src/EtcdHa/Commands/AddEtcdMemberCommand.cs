@@ -57,6 +57,12 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
         {
             string finish = $"Add-EtcdMember '{added.Name}={added.Address}'";
             await ChangeAsync(work, wanted, EtcdMembershipStatus.Joined, finish, JoinAsync, cancellationToken);
+            if (now.Members.Count == 1)
+            {
+                cluster.Pipeline.WriteWarning(
+                    $"If {cluster.Topology.Members[0]} still has initial-cluster-state=new and loses its data, it starts an empty cluster "
+                    + "by itself. Once there are three members, run Install-EtcdCluster -DisableBootstrap.");
+            }
         }
 
         async Task<ClusterView?> JoinAsync(ClusterMembership membership)

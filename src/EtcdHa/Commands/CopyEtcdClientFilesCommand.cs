@@ -3,6 +3,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Locks;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Ssh.Connections;
 using EtcdHa.Core.Ssh.Target;
@@ -112,6 +113,15 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
         }
 
         ISshConnector connector = Connector(pipeline);
+
+        // Only the members' hosts show whether the staging folder still has the cluster's CA.
+        foreach (MemberWork work in copies.Select(c => c.Work).Distinct().Where(w => w.Topology.ClusterId is not null))
+        {
+            await using var cluster = new ClusterWork(
+                work.Topology, [], work.StagingPath, ThrottleLimit, "Inspecting the members", pipeline, connector, Targets);
+            await cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
+        }
+
         await HostFanOut.RunAsync(
             pipeline,
             "Copying client files",

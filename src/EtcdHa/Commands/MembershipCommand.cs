@@ -137,7 +137,8 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="change">Gives the cluster afterwards; null when it failed, which was told.</param>
     private protected Task ChangeAsync(
         ClusterWork cluster, EtcdTopology wanted, EtcdMembershipStatus status, string finishCommand,
-        Func<ClusterMembership, Task<ClusterView?>> change, CancellationToken cancellationToken) => WorkAsync(cluster, finishCommand, async membership =>
+        Func<ClusterMembership, Task<ClusterView?>> change, CancellationToken cancellationToken)
+        => WorkAsync(cluster, finishCommand, async membership =>
     {
         if (await change(membership) is not { } view)
         {

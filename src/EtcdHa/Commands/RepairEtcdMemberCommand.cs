@@ -159,6 +159,12 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         {
             await LeaveAsync(membership);
             await membership.ClearHostAsync(isForGood: true, cancellationToken);
+            if (before.HoldsCaKey(member))
+            {
+                cluster.Pipeline.WriteWarning($"The old host of {member} still has a copy of the CA key, in {before.CertificatesDirectory} "
+                    + "or in a renamed directory beside it. Delete the key before the host is reused.");
+            }
+
             return true;
         }
     }

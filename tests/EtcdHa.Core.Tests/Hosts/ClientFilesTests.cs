@@ -76,7 +76,8 @@ public sealed class ClientFilesTests
         await CopyAsync(host);
 
         EtcdClientFiles renewed = await ClientFilesCopier.CopyAsync(
-            host.Session, Cluster, MakeClient(Authority), Pki, replaceAuthority: false, new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
+            host.Session, Cluster, MakeClient(Authority, DateTimeOffset.UtcNow) with { WrittenAt = DateTimeOffset.UtcNow }, Pki, replaceAuthority: false,
+            new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
 
         Assert.Equal(EtcdChange.Updated, renewed.Status);
         Assert.Equal([Pki + "/apiserver-etcd-client.crt", Pki + "/apiserver-etcd-client.key"], renewed.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => s.Target));
@@ -95,9 +96,9 @@ public sealed class ClientFilesTests
         Assert.Contains($"'{directory}'", error.Message, StringComparison.Ordinal);
     }
 
-    private static StagedClient MakeClient(PemWithKey authority)
+    private static StagedClient MakeClient(PemWithKey authority, DateTimeOffset? issued = null)
     {
-        PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ApiServerClientName));
+        PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ApiServerClientName), issued);
         return new StagedClient(
             "/staging",
             Cluster.Members[1],

@@ -155,6 +155,13 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task D2_Members_that_never_get_the_newest_revision_do_not_have_the_same_data()
+    {
+        Assert.Equal([Same, Differs, Same], await CompareAsync((m, _) => new(7, 0, m.Name == "infra1" ? 1 : 21), catchesUp: false));
+        Assert.Equal([Undecided, Undecided, Undecided], await CompareAsync((m, _) => new(7, 0, m.Name == "infra0" ? 21 : 1), catchesUp: false));
+    }
+
+    [Fact]
     public async Task Fault80_Hashes_of_other_compactions_are_no_difference()
     {
         Assert.Equal([Unknown, Unknown, Unknown], await CompareAsync((m, _) => new((uint)Newest(m), Newest(m), Newest(m))));
@@ -169,9 +176,11 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
     private static long Newest(EtcdMember member) => 10 + member.Name[^1] - '0';
 
-    private async Task<IEnumerable<EtcdDataState>> CompareAsync(Func<EtcdMember, long, EtcdDataHash> hash)
+    private async Task<IEnumerable<EtcdDataState>> CompareAsync(Func<EtcdMember, long, EtcdDataHash> hash, bool catchesUp = true)
     {
-        var health = new FakeHealth { Hash = hash };
+        // The second question is a linearizable read after the hashes, by which a member gets the revisions that it lacked.
+        FakeHealth health = null!;
+        health = new() { Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { Newest = 12 } : hash(m, revision) };
         ClusterView view = await new ClusterWatch(Topology, health, _hosts, TimeProvider.System).LookAsync([], TestContext.Current.CancellationToken);
         return (await DataComparison.CompareAsync(health, view, TestContext.Current.CancellationToken)).Select(row => row.State);
     }

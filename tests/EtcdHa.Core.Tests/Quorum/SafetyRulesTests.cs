@@ -79,12 +79,13 @@ public sealed class SafetyRulesTests
         Assert.Null(Refusal(facts, RepairMember, 2));
         Assert.Null(Refusal(facts, Stop, 2));
         Assert.Equal("HostIdentityMismatch", Refusal(facts, Operate, 2));
+        Assert.Equal("HostIdentityMismatch", Refusal(facts with { Staged = new("/staging") { Authority = CaFile } }, Operate, 2));
     }
 
     [Fact]
     public void Another_cluster_is_recognized_also_with_the_same_CA_and_the_same_member_names()
     {
-        InspectedHost other = WithLeaf(Host(Three, 2, clusterId: 0xB), Make.Now.AddHours(1));
+        InspectedHost other = WithLeaf(Host(Three with { Members = [Three.Members[2]] }, 0, clusterId: 0xB), Make.Now.AddHours(1));
         ClusterFacts facts = WithQuorum(Facts(Three, Host(Three, 0), Host(Three, 1), other));
 
         Assert.Equal("HostBelongsToOtherCluster", Refusal(facts, Stop, 2));
@@ -179,7 +180,7 @@ public sealed class SafetyRulesTests
 
     private static ClusterFacts Facts(EtcdTopology topology, params InspectedHost[] hosts) => new(
         topology,
-        new("/staging") { HasTopology = true, Authority = CaFile, Leaves = Staged },
+        new("/staging") { Topology = topology, Authority = CaFile, Leaves = Staged },
         hosts.Length > 0 ? hosts : [.. topology.Members.Select((_, i) => Host(topology, i))],
         Make.Now.AddDays(1));
 

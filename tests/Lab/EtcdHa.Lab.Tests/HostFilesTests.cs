@@ -38,7 +38,11 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
             Assert.Equal(
                 "644 ubuntu:ubuntu f /home/ubuntu/kubeadmcfg.yaml",
                 host.Root("find /home/ubuntu -mindepth 1 -maxdepth 1 ! -name .ssh ! -name '.bash*' ! -name .profile -printf '%m %u:%g %y %p\\n'"));
-            Assert.Equal(Sha256(Path.Combine(Cluster.Staging, host.Name, "kubeadmcfg.yaml")), host.Sha256("/home/ubuntu/kubeadmcfg.yaml"));
+
+            // A copy that another test made after the first build says existing.
+            Assert.Equal(
+                File.ReadAllText(Path.Combine(Cluster.Staging, host.Name, "kubeadmcfg.yaml")),
+                host.Root("sed s/existing/new/ /home/ubuntu/kubeadmcfg.yaml") + "\n");
         });
 
     [LabFact]

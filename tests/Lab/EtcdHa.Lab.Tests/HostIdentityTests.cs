@@ -62,7 +62,6 @@ public sealed class HostIdentityTests(OwnClusters clusters)
             ["Install-EtcdKubeletService"] = "",
             ["Move-EtcdLeader"] = "-WhatIf",
             ["Repair-EtcdMember"] = "EtcdMemberServes",
-            ["Restore-EtcdCluster"] = "EtcdStillServes",
             ["Start-EtcdMember"] = "",
             ["Test-EtcdSnapshot"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",

@@ -52,18 +52,18 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         string[] before = [.. Hosts.Select(h => h.Processes())];
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         EtcdTopology topology = Cluster.Topology;
-        foreach (EtcdTopology changed in (EtcdTopology[])
+        foreach ((EtcdTopology changed, string refusal) in ((EtcdTopology, string)[])
             [
-                topology with { DataDirectory = "/var/lib/etcd-other" },
-                topology with { PeerPort = 2390 },
-                topology with { ExtraArgs = [new EtcdNameValue("wal-dir", "/var/lib/etcd/log")] },
+                (topology with { DataDirectory = "/var/lib/etcd-other" }, "DataDirectoryMismatch,"),
+                (topology with { PeerPort = 2390 }, "LocalStateStale,"),
+                (topology with { ExtraArgs = [new EtcdNameValue("wal-dir", "/var/lib/etcd/log")] }, "MemberIdentityChanges,"),
             ])
         {
             Session.Set("changed", changed);
             foreach (string command in (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipHostCheck -Force"])
             {
                 ScriptResult refused = Run($"$changed | {command} -StagingPath $staging");
-                Assert.Contains(refused.Errors, e => e.FullyQualifiedErrorId.StartsWith("MemberIdentityChanges,", StringComparison.Ordinal));
+                Assert.Contains(refused.Errors, e => e.FullyQualifiedErrorId.StartsWith(refusal, StringComparison.Ordinal));
             }
         }
 

@@ -16,7 +16,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     private static Dictionary<string, string> Unaffected => new()
     {
         ["Clear-EtcdAlarm"] = "",
-        ["Copy-EtcdClientFiles"] = "",
         ["Install-EtcdImage"] = "",
         ["Install-EtcdKubeletService"] = "",
         ["Move-EtcdLeader"] = "-WhatIf",
@@ -31,7 +30,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         ["Uninstall-EtcdMember"] = "-WhatIf",
         ["Unlock-EtcdHost"] = "",
         ["Unregister-EtcdBackupSchedule"] = "",
-        ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
     };
 
     [LabFact]
@@ -47,7 +45,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         Assert.Equal(Unfinished, folder.ErrorOf("T | Install-EtcdCluster"));
         HostChangingCommands.Run(folder, "infra1", Hosts, Unfinished, new()
         {
-            ["Copy-EtcdClientFiles"] = "",
             ["Install-EtcdImage"] = "",
             ["Restore-EtcdCluster"] = "-WhatIf",
             ["Test-EtcdSnapshot"] = "-WhatIf",
@@ -72,7 +69,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     [LabFact]
     public void D8_Rule5_Only_the_upgrade_changes_the_minor_version_and_a_held_upgrade_can_be_rolled_back()
     {
-        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14");
+        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
         HostChangingCommands.Prepare(folder);
         Assert.Equal("MinorVersionChange", folder.ErrorOf("$t = T; $t.ImageTag = '3.5.16-0'; $t | Install-EtcdCluster -WhatIf"));
 
@@ -82,7 +79,10 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         LabHost held = Hosts.Single(host => host.Root($"grep -c etcd:3.4 {Manifest} || :") == "1");
         HostChangingCommands.Run(folder, held.Name, Hosts, Unfinished, new(Unaffected)
         {
+            ["Copy-EtcdClientFiles"] = "",
+            ["Invoke-EtcdPlan"] = "EtcdPlanDrifted",
             ["Undo-EtcdUpdate"] = "-WhatIf",
+            ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
             ["Update-EtcdCertificate"] = "-WhatIf",
             ["Update-EtcdCluster"] = "-WhatIf",
         });
@@ -111,7 +111,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
             ["Register-EtcdBackupSchedule"] = Unfinished,
             ["Remove-EtcdMember"] = "EtcdMembersDiffer",
             ["Repair-EtcdMember"] = "EtcdMembersDiffer",
-            ["Update-EtcdExternalConfig"] = Unfinished,
+            ["Uninstall-EtcdCluster"] = "RemovalBreaksQuorum",
         });
         folder.Succeed(add);
         folder.RequireNoDrift();
@@ -123,7 +123,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {
             ["Restore-EtcdCluster"] = Unfinished,
-            ["Update-EtcdExternalConfig"] = Unfinished,
         });
         Assert.Equal(Unfinished, folder.ErrorOf(add));
         Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);

@@ -34,8 +34,8 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>The data's own member list, one line for each entry, cut after its peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c> (etcd:
-    /// membership.Member, stored as JSON). Reading it scans the database, so it is read only where no manifest names the member.</summary>
+    /// <summary>The data's own member list, one line for each entry, cut after its peer URLs (etcd: membership.Member, as JSON):
+    /// <c>{"id":1,"peerURLs":["https://…"]</c>. Reading it scans the database, so it is read only on a host without a manifest.</summary>
     public string Listed { get; init; } = "";
 
     /// <summary>Whether the data's own member list has the data's member ID at this peer URL.</summary>

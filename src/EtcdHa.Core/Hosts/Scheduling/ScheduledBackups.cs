@@ -2,6 +2,7 @@ using System.Globalization;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts.DataDirectory;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Hosts.Scheduling;
 
@@ -20,10 +21,17 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
     // As BackupScript names a backup and its time.
     private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
 
-    private static readonly string Script = $$"""
+    /// <summary>Prints what <see cref="ReadSettings"/> reads.</summary>
+    public static readonly string SettingsScript = $$"""
         tell() { printf 'backup-%s|%s\n' "$1" "$2"; }
-        tell interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}} 2>/dev/null)"
-        tell keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
+        if [ -f {{BackupUnits.TimerPath}} ]; then
+            tell interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}})"
+            tell keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
+        fi
+
+        """.ReplaceLineEndings("\n");
+
+    private static readonly string Script = SettingsScript + $$"""
         next=$(TZ=UTC systemctl show -p NextElapseUSecRealtime -- {{BackupUnits.Timer}})
         next=${next#*=}
         [ -z "$next" ] || tell next "$(date -u -d "$next" +%Y-%m-%dT%H:%M:%SZ 2>/dev/null)"
@@ -39,7 +47,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
     public bool IsLoaded { get; init; }
 
     public TimeSpan? Interval { get; init; }
-    public int? KeepLast { get; init; }
+    public EtcdBackupScheduleSettings? Settings { get; init; }
     public DateTimeOffset? LastRun { get; init; }
     public DateTimeOffset? NextRun { get; init; }
 
@@ -56,6 +64,15 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
         };
     }
 
+    /// <summary>The schedule in a host's timer and script; null if they are missing or hold no valid one.</summary>
+    public static EtcdBackupScheduleSettings? ReadSettings(HostAnswer answer)
+        => (Number(answer, "backup-interval"), Number(answer, "backup-keep")) is ({ } seconds, { } keep)
+            && new EtcdBackupScheduleSettings { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep } is var schedule
+            && BackupScheduleRules.IsValid(schedule) ? schedule : null;
+
+    private static int? Number(HostAnswer answer, string name)
+        => int.TryParse(answer.Value(name), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
+
     private static ScheduledBackups Read(HostAnswer answer)
     {
         UnitState timer = answer.State.Units[BackupUnits.Timer];
@@ -69,9 +86,8 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
             [.. answer.Values("backup-file").Select(Backup).OfType<ScheduledBackup>()])
         {
             IsLoaded = answer.Value("backup-stale-units") == "0",
-            Interval = int.TryParse(answer.Value("backup-interval"), NumberStyles.None, CultureInfo.InvariantCulture, out int seconds)
-                ? TimeSpan.FromSeconds(seconds) : null,
-            KeepLast = int.TryParse(answer.Value("backup-keep"), NumberStyles.None, CultureInfo.InvariantCulture, out int n) ? n : null,
+            Interval = Number(answer, "backup-interval") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+            Settings = ReadSettings(answer),
             LastRun = Time(answer.Value("backup-time"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
             NextRun = Time(answer.Value("backup-next"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         };

@@ -30,13 +30,15 @@ internal enum HostRole
 /// <param name="Path">The folder, absolute.</param>
 internal sealed record StagedFacts(string Path)
 {
-    /// <summary>False if the folder has no topology, and so no record of the token that the cluster was built with.</summary>
-    public bool HasTopology { get; init; }
+    /// <summary>The topology that was last applied from this folder. Without it there is no record of a generated token.</summary>
+    public EtcdTopology? Topology { get; init; }
 
     /// <summary>True if the folder has the files of an unfinished CA rotation.</summary>
     public bool IsRotatingCa { get; init; }
 
     public PlacedCertificate? Authority { get; init; }
+
+    public bool HasCaKey { get; init; }
 
     /// <summary>The leaf certificates by member name and kubeadm's base name.</summary>
     public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
@@ -56,6 +58,10 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>True if a member's database shows that the cluster once had a quorum.</summary>
     public bool HasCommittedData { get; init; }
 
+    /// <summary>Members that the topology does not list, as <c>name at URL</c>, that were found running or with the cluster's data. They
+    /// are searched for only without a member list.</summary>
+    public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
+
     public int Quorum => (Topology.Members.Count / 2) + 1;
 
     /// <summary>The ID of the topology's cluster: the recorded one, or else the one that most hosts of this build have data of. Null if
@@ -68,7 +74,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
 
     /// <summary>False if the topology's token was generated and the staging folder that kept it is not here.</summary>
-    public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.HasTopology || !Topology.IsTokenGenerated);
+    public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
 
     public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
 
@@ -95,18 +101,25 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         if (host.ClusterId is { } id)
         {
             bool isInUse = host.IsInstalled || (peer is not null && ClusterId is not null);
-            return id == ClusterId ? HostRole.Member : isInUse && !hasOwnCertificate ? HostRole.Foreign : HostRole.Leftover;
+            return id == ClusterId ? HostRole.Member
+                : isInUse && !hasOwnCertificate && !KnowsMembers(host) ? HostRole.Foreign
+                : HostRole.Leftover;
         }
 
         return host.Etcd.Settings is not { } settings ? HostRole.Empty
             : IsTokenKnown && !HasToken(host) && !hasOwnCertificate && TrustsStagedCa(host) != true ? HostRole.Foreign
             : NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
-                || (settings["wal-dir"] is { } log && log != host.Member.ExtraValue(Topology, "wal-dir")) ? HostRole.Unknown
+                || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir") ? HostRole.Unknown
             : HostRole.Empty;
     }
 
     /// <summary>Whether the host trusts a CA of the staging folder; null if either has none.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Authority is { } staged ? host.Authority?.Overlaps(staged) : null;
+
+    // Another cluster cannot have peers at the addresses of this cluster's members.
+    private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
+        && TrustsStagedCa(host) == true
+        && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));
 
     private bool IsOfThisBuild(InspectedHost host) => host.ClusterId is { } id && (IsTokenKnown
         ? HasToken(host) || FoundingIds.IsFoundedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))

@@ -26,12 +26,22 @@ internal static class FreshnessRule
             : null;
     }
 
+    /// <summary>Refuses a command if the cluster only looks lost because its members have moved to hosts that the topology does not list.
+    /// A restore would then start a second cluster beside the first.</summary>
+    public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
+    {
+        string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
+        string[] newer = [.. moved, .. facts.UnlistedMembers.Select(member => $"the cluster has {member}, which is not in the topology")];
+        return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
+    }
+
     /// <summary>Refuses a command that would bring back an old CA, old certificates, old members or an old version of etcd.</summary>
     public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
     {
         string[] newer =
         [
             .. Authority(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
+            .. Decisions(facts, request.Operation),
         ];
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
     }
@@ -77,6 +87,32 @@ internal static class FreshnessRule
             && placed.Supersedes(staged, host.Authority!, facts.Topology.CertificateValidity, facts.Now)
             && (!issuesNewOnes || placed.Document!.KeyAlgorithm != staged.Document!.KeyAlgorithm
                 || CertificateChecks.Surplus(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
+    }
+
+    // A decision that differs from the staged topology is an edit that the operator wants applied. One that equals it was applied
+    // before, so a host that shows something else has been changed since.
+    private static IEnumerable<string> Decisions(ClusterFacts facts, ClusterOperation operation)
+    {
+        EtcdTopology topology = facts.Topology;
+        if (facts.Staged.Topology is not { } applied || !facts.IsBootstrapped
+            || operation is not (Install or CopyFiles or Upgrade or AddMember or RemoveMember or RepairMember or ChangeMember or Restore
+                or RotateCa))
+        {
+            yield break;
+        }
+
+        if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
+            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Authority: not null, Decisions.HasCaKey: false }))
+        {
+            yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -Force copies it there again)";
+        }
+
+        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.Decisions.Schedule).OfType<EtcdBackupScheduleSettings>()];
+        if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
+            && timers.Length > 0 && !timers.Contains(schedule))
+        {
+            yield return "the hosts have another backup schedule (Register-EtcdBackupSchedule applies the topology's)";
+        }
     }
 
     private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch

@@ -24,7 +24,8 @@ internal static class HostIdentityRule
             // These two are the way out. They change the member list, and are not allowed to connect to the foreign host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
-                && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore) => Mismatch(facts, host),
+                && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)
+                => Mismatch(facts, host),
             HostRole.Member when IsOtherMember(facts, host) => Mismatch(facts, host),
             _ => null,
         };

@@ -10,6 +10,7 @@ internal static class SafetyRules
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
             ?? OfNextStart(facts, request)
+            ?? FreshnessRule.OfUnlistedMembers(facts, request)
             ?? BootstrapRule.OfQuorum(facts, request)
             ?? UnfinishedRule.OfOthers(facts, request)
             ?? FreshnessRule.OfContent(facts, request)
@@ -22,7 +23,7 @@ internal static class SafetyRules
         NextStartRule.Check? check = request.Operation switch
         {
             ClusterOperation.RotateCa => NextStartRule.Refusal,
-            ClusterOperation.Upgrade or ClusterOperation.ChangeMember => NextStartRule.WithNewManifest,
+            ClusterOperation.Install or ClusterOperation.Upgrade or ClusterOperation.ChangeMember => NextStartRule.WithNewManifest,
             ClusterOperation.UninstallCluster => NextStartRule.ForRemoval,
             ClusterOperation.ScheduleBackups => NextStartRule.DataElsewhere,
             _ => null,

@@ -15,7 +15,8 @@ internal static class UnfinishedRule
     public static bool IsRestoring(ClusterFacts facts)
     {
         InspectedHost[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
-        if (marked.Length == 0 || facts.RunningClusterId is not null || marked.All(h => h is { Restore.HasStarted: true, IsInstalled: true }))
+        if (marked.Length == 0 || facts.RunningClusterId is not null
+            || marked.All(h => h is { Restore.HasStarted: true, IsInstalled: true }))
         {
             return false;
         }
@@ -44,7 +45,9 @@ internal static class UnfinishedRule
 
     public static EtcdHaException? OfRestore(ClusterFacts facts, ChangeRequest request)
         => request.Operation is not (Restore or UninstallCluster or Auxiliary) && IsRestoring(facts)
-            ? Unfinished(facts, "restore", "Restore-EtcdCluster, with the same snapshot or member", "Uninstall-EtcdCluster")
+            ? Unfinished(
+                facts, "restore", "Restore-EtcdCluster, with the same snapshot or member",
+                "Uninstall-EtcdCluster, which gives up the cluster and moves all its data aside")
             : null;
 
     public static EtcdHaException? OfOthers(ClusterFacts facts, ChangeRequest request)

@@ -30,15 +30,17 @@ internal sealed class OperatorFolder : IDisposable
     /// <param name="members">Such as <c>b0=10.0.0.7</c>; by default the lab's first three hosts.</param>
     /// <param name="imageTag">By default the lab's newest etcd 3.5.</param>
     /// <param name="kubernetesVersion">By default the lab's.</param>
+    /// <param name="keyAlgorithm">The default is the fastest, and needs Kubernetes 1.31.</param>
     public static OperatorFolder Build(
-        string path, string? members = null, string imageTag = "$lab.ImageTag", string kubernetesVersion = "$lab.KubernetesVersion")
+        string path, string? members = null, string imageTag = "$lab.ImageTag", string kubernetesVersion = "$lab.KubernetesVersion",
+        string keyAlgorithm = "ECDSA-P256")
     {
         Directory.CreateDirectory(path);
         var folder = new OperatorFolder(path);
         members ??= string.Join(", ", LabEnvironment.Hosts().Select(h => $"{h.Name}={h.Address}"));
         folder.Succeed($"""
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
-            New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -KeyAlgorithm ECDSA-P256 -SshUser ubuntu `
+            New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -KeyAlgorithm {keyAlgorithm} -SshUser ubuntu `
                 -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}' | Export-EtcdTopology ./etcd.yaml
             T | Install-EtcdCluster -SkipHostCheck
             """);
