@@ -100,8 +100,8 @@ function Invoke-Test {
     # The labs' etcds are processes of this machine, too: tests that look for processes must not see them.
     $core = @(if (Test-LabPossible) { 'unshare', '--pid', '--fork', '--kill-child', '--mount-proc' }) + (Get-TestProgram tests/EtcdHa.Core.Tests)
     $lanes = @(
-        @{ Lab = 'etcdha-test1'; Parts = ($inLab + '-trait', 'cluster=shared'), $acceptance, (Get-TestProgram tests/EtcdHa.Tests) }
-        @{ Lab = 'etcdha-test2'; Parts = ($inLab + '-trait-', 'cluster=shared'), $core }
+        @{ Lab = 'etcdha-test1'; Parts = ($inLab + '-trait', 'cluster=shared'), $acceptance, (Get-TestProgram tests/EtcdHa.Tests), $core }
+        @{ Lab = 'etcdha-test2'; Parts = , ($inLab + '-trait-', 'cluster=shared') }
     )
     try {
         if (Test-LabPossible) {

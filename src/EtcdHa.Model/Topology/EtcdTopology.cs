@@ -101,9 +101,9 @@ public sealed record EtcdTopology
     /// members then keeps its own token, so that a second run writes the same bytes.</summary>
     public bool IsTokenGenerated { get; init; }
 
-    /// <summary>ID of the running cluster, in lower-case hex as etcdctl prints it, once its members changed: it keeps the one that its
-    /// founders gave it, and whoever joins it starts with <c>initial-cluster-state=existing</c>. Null: these members found it. The cmdlets
-    /// that change members set it.</summary>
+    /// <summary>The cluster's ID, in lower-case hex as etcdctl prints it. It is recorded when the first build becomes healthy, and a restore
+    /// changes it. With an ID, manifests say <c>initial-cluster-state=existing</c> and only a restore may bootstrap the cluster. Null: the
+    /// cluster has not been built yet.</summary>
     public string? ClusterId { get; init; }
 
     /// <summary>SSH settings of members whose target names none; its host name is not used.</summary>
