@@ -24,7 +24,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
         RequireUp(watch);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
-        Assert.Equal(own, Hosts[0].Root($"cat {Manifest}") + "\n");
+        Assert.Equal(own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");
     }
 
     // On demand: each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
