@@ -30,13 +30,13 @@ public sealed class ClusterRestoreTests
             foreach (int member in away)
             {
                 cluster.Signal(member, "STOP");
-                Directory.Move(cluster[member]["/var/lib/etcd"], cluster[member]["/var/lib/away"]);
+                Directory.Move(cluster[member]["/var/lib/etcd/member/wal"], cluster[member]["/var/lib/away"]);
             }
 
             Assert.Contains("infra0, infra1, infra2 from the data of infra0", await restore.LookAsync(Token), StringComparison.Ordinal);
             foreach (int member in away)
             {
-                Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd"]);
+                Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd/member/wal"]);
                 cluster.Signal(member, "CONT");
             }
 
