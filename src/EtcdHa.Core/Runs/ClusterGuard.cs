@@ -42,7 +42,7 @@ internal sealed class ClusterGuard(
 
     /// <summary>Inspects the cluster and applies the rules. Changes nothing.</summary>
     /// <exception cref="EtcdClusterException"><c>BootstrapRefused</c>, <c>LocalStateStale</c>, <c>MinorVersionChange</c>,
-    /// <c>OperationUnfinished</c>.</exception>
+    /// <c>OperationUnfinished</c>, <c>RestoreUnfinished</c>.</exception>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>, <c>HostIdentityMismatch</c>,
     /// <c>MemberDataMissing</c>.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)

@@ -23,7 +23,8 @@ namespace EtcdHa.Commands;
 /// connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -Force: its API server
 /// may use the etcd that goes with it.</para>
 /// <para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate
-/// renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file.</para>
+/// renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To
+/// remove the last one, write controlPlane: [].</para>
 /// </remarks>
 /// <example>
 /// <summary>Hand the cluster to a control plane</summary>

@@ -150,7 +150,7 @@ public sealed class SafetyRulesTests
     {
         InspectedHost marked = Host(Three, 0) with { Restore = new RestoreMark("token", "source", new(1, 2), false, false, false) };
 
-        Assert.Equal("OperationUnfinished", Refusal(Facts(Three, marked, Empty(Three, 1)), Install, 0));
+        Assert.Equal("RestoreUnfinished", Refusal(Facts(Three, marked, Empty(Three, 1)), Install, 0));
         Assert.Null(Refusal(Facts(Three, marked, Empty(Three, 1), Host(Three, 2)), Install, 0, 2));
     }
 

@@ -29,7 +29,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
 
         Assert.All(Hosts.Skip(1), host => Assert.Equal("", host.Root($"ls {Manifest} 2>/dev/null || :; pgrep -x etcd || :")));
         folder.Succeed("T | Unlock-EtcdHost");
-        Assert.Equal("OperationUnfinished", folder.ErrorOf("T | Install-EtcdCluster"));
+        Assert.Equal("RestoreUnfinished", folder.ErrorOf("T | Install-EtcdCluster"));
         folder.Succeed(RestoreFromSurvivor);
         Assert.All(Hosts, host => Assert.Equal("survivor", host.Kept()));
         Assert.Equal("40", Hosts[2].Ctl("ctl get large/ --prefix --keys-only | grep -c large"));

@@ -42,8 +42,8 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         folder.RunAndKill(Restore, Hosts[2], "[ -e /var/lib/etcd/restore/started ]");
         folder.Succeed("T | Unlock-EtcdHost");
 
-        Assert.Equal(Unfinished, folder.ErrorOf("T | Install-EtcdCluster"));
-        HostChangingCommands.Run(folder, "infra1", Hosts, Unfinished, new()
+        Assert.Equal("RestoreUnfinished", folder.ErrorOf("T | Install-EtcdCluster"));
+        HostChangingCommands.Run(folder, "infra1", Hosts, "RestoreUnfinished", new()
         {
             ["Install-EtcdImage"] = "",
             ["Restore-EtcdCluster"] = "-WhatIf",

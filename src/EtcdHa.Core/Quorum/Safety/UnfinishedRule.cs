@@ -45,9 +45,7 @@ internal static class UnfinishedRule
 
     public static EtcdHaException? OfRestore(ClusterFacts facts, ChangeRequest request)
         => request.Operation is not (Restore or UninstallCluster or Auxiliary) && IsRestoring(facts)
-            ? Unfinished(
-                facts, "restore", "Restore-EtcdCluster, with the same snapshot or member",
-                "Uninstall-EtcdCluster, which gives up the cluster and moves all its data aside")
+            ? new EtcdClusterException("RestoreUnfinished", facts.Topology)
             : null;
 
     public static EtcdHaException? OfOthers(ClusterFacts facts, ChangeRequest request)
