@@ -31,7 +31,7 @@ internal sealed class PlanRunner(
         var run = new EtcdRun
         {
             RunId = hostRun.Identity.RunId,
-            Topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath),
+            Topology = TopologyOf(plan),
             StagingPath = plan.StagingPath,
             Plan = plan,
             StartedAt = clock.GetUtcNow(),
@@ -87,7 +87,16 @@ internal sealed class PlanRunner(
     /// <summary>Refuses a plan whose steps on the workstation no longer match the staging folder. No host is connected to.</summary>
     /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now) => PlanDrift.Refuse(
-        plan, ClusterPlanner.PlanWorkstation(RequestOf(plan, StagedTopology.Resolve(plan.Topology, plan.StagingPath)), now));
+        plan, ClusterPlanner.PlanWorkstation(RequestOf(plan, TopologyOf(plan)), now));
+
+    // The plan of a first build that is resumed stays that, although the members that did start may have got the cluster its ID.
+    private static EtcdTopology TopologyOf(EtcdPlan plan)
+    {
+        EtcdTopology resolved = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
+        return resolved.InitialClusterToken == plan.Topology.InitialClusterToken
+            ? resolved with { ClusterId = plan.Topology.ClusterId }
+            : resolved;
+    }
 
     private EtcdRun Ended(EtcdRun run, RunRecorder recorder, EtcdRunOutcome outcome, string reason)
         => run with { EndedAt = clock.GetUtcNow(), Outcome = outcome, Reason = reason, Steps = recorder.Results };

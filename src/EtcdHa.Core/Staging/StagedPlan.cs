@@ -20,8 +20,9 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // The cluster ID is recorded outside plans, so its absence alone is no reason for a step.
-            folder.Files.ReadText(folder.TopologyPath) == StagedTopology.Text(topology with { ClusterId = null }) ? null
+            // The first cluster ID is recorded outside plans, so a copy that lacks it, or already has it, needs no step for that.
+            StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
+                && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
             .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
             authority is not null ? null

@@ -51,6 +51,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
             ["Uninstall-EtcdCluster"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",
             ["Unregister-EtcdBackupSchedule"] = "",
+            ["Update-EtcdExternalConfig"] = "ControlPlaneNotListed",
         });
 
         // The restore is killed again, this time just before it cleans up.
@@ -112,6 +113,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
             ["Remove-EtcdMember"] = "EtcdMembersDiffer",
             ["Repair-EtcdMember"] = "EtcdMembersDiffer",
             ["Uninstall-EtcdCluster"] = "RemovalBreaksQuorum",
+            ["Update-EtcdExternalConfig"] = "ControlPlaneNotListed",
         });
         folder.Succeed(add);
         folder.RequireNoDrift();
@@ -123,6 +125,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {
             ["Restore-EtcdCluster"] = Unfinished,
+            ["Update-EtcdExternalConfig"] = "ControlPlaneNotListed",
         });
         Assert.Equal(Unfinished, folder.ErrorOf(add));
         Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
