@@ -1827,7 +1827,7 @@
     <maml:description>
       <maml:para>Exactly three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600), owned by root, below /etc/kubernetes/pki or -CertificatesDirectory. The CA's key is never copied. They are staged, verified and renamed in as by Copy-EtcdMemberFiles; files that are already right are left alone.</maml:para>
       <maml:para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -Force: its API server may use the etcd that goes with it.</maml:para>
-      <maml:para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file.</maml:para>
+      <maml:para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To remove the last one, write controlPlane: [].</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>

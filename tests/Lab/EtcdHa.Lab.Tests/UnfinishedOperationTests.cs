@@ -98,8 +98,8 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         LabHost spare = LabEnvironment.Hosts(4)[3];
         string add = $"T | Add-EtcdMember infra3={spare.Address}";
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
-        HostChangingCommands.Prepare(folder);
         using OperatorFolder colleague = folder.Copy("-colleague");
+        HostChangingCommands.Prepare(colleague);
 
         // The learner is in the member list before the new host gets its certificates.
         folder.RunAndKill(add, spare, "[ -e /etc/kubernetes/pki/etcd/ca.crt ]");
