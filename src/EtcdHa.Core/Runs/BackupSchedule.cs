@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Hosts.Scheduling;
 using EtcdHa.Core.Remote;
-using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Runs;
 
