@@ -94,19 +94,22 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         static string Removal(string member) => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -TimeoutSec 20";
     }
 
-    // Its data lies aside, and the cluster, which goes on, does not take it back without.
+    // Without its data the member is not installed at all. With a damaged database it is installed, and does not start.
     [LabFact]
     public void A_member_that_does_not_start_is_explained_by_what_etcd_said_last()
     {
         IReadOnlyList<LabHost> hosts = Build(out _);
         Removals("Uninstall-EtcdMember -Member infra2");
+        const string Install = "$topology | Install-EtcdCluster -StagingPath $staging -Force -HealthTimeoutSec 15";
+        Assert.StartsWith("MemberDataMissing,", Assert.Single(_session.Run(Install).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
 
-        ScriptResult installed = _session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Force -HealthTimeoutSec 15");
+        hosts[2].Root("cp -a /var/lib/etcd.*/member /var/lib/etcd/; head -c 65536 /dev/zero > /var/lib/etcd/member/snap/db");
+        ScriptResult installed = _session.Run(Install);
 
         ErrorRecord error = Assert.Single(installed.Errors);
         Assert.StartsWith("ClusterNotHealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Matches(@"infra2: .* \(etcd's log: .*has already been bootstrapped", error.ToString());
-        Assert.Contains("has already been bootstrapped", Assert.Single(installed.As<EtcdRun>()).Reason, StringComparison.Ordinal);
+        Assert.Matches(@"infra2: .* \(etcd's log: .*database", error.ToString());
+        Assert.Contains("database", Assert.Single(installed.As<EtcdRun>()).Reason, StringComparison.Ordinal);
 
         // As the help says: the data back, and it is whole again.
         hosts[2].Root("""
