@@ -5,8 +5,9 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Tests.Commands;
 
 /// <summary>Gives what it was told to work on; the cluster whose first member is called broken is an error.</summary>
+/// <remarks>Internal, because xUnit reads the method signatures of public classes before the module can resolve the core's types.</remarks>
 [Cmdlet(VerbsDiagnostic.Test, "ClusterWork")]
-public sealed class TestClusterWorkCommand : ClusterCommand
+internal sealed class TestClusterWorkCommand : ClusterCommand
 {
     private protected override string Activity => "Testing";
 
