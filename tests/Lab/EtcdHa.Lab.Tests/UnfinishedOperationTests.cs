@@ -46,6 +46,9 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(folder, "infra1", Hosts, "RestoreUnfinished", new()
         {
             ["Install-EtcdImage"] = "",
+
+            // The kill lands just before or just after the new token reaches the staging folder.
+            ["Invoke-EtcdPlan"] = "RestoreUnfinished|StagingTokenDiffers|EtcdPlanDrifted",
             ["Restore-EtcdCluster"] = "-WhatIf",
             ["Test-EtcdSnapshot"] = "-WhatIf",
             ["Uninstall-EtcdCluster"] = "-WhatIf",

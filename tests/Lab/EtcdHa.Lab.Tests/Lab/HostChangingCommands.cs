@@ -60,7 +60,7 @@ internal static class HostChangingCommands
     /// <param name="watched">The hosts that must stay as they are. Their etcd must not be in a crash loop.</param>
     /// <param name="refusal">The error id that every cmdlet must fail with.</param>
     /// <param name="exceptions">Cmdlets with another outcome: an error id, "" for success, or -WhatIf for a cmdlet that is allowed and
-    /// would change the situation.</param>
+    /// would change the situation. A bar separates alternatives.</param>
     public static void Run(
         OperatorFolder folder, string member, IReadOnlyList<LabHost> watched, string refusal, Dictionary<string, string> exceptions)
     {
@@ -79,7 +79,7 @@ internal static class HostChangingCommands
             string expected = exceptions.GetValueOrDefault(name, refusal);
             bool isWhatIf = expected == "-WhatIf";
             string actual = folder.ErrorOf(isWhatIf ? script + " -WhatIf" : script);
-            if (actual != (isWhatIf ? "" : expected))
+            if (!(isWhatIf ? "" : expected).Split('|').Contains(actual))
             {
                 wrong.Add($"{name}: expected '{expected}', got '{actual}'");
             }
