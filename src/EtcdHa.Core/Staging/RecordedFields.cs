@@ -13,8 +13,7 @@ internal static class RecordedFields
     /// <summary>Takes the recorded fields from the topology's file as it is now, if that file still describes the cluster.</summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
     {
-        if (topology.Path is not { } path || TopologyStore.TryLoad(path) is not { } file
-            || !file.Members.Any(m => topology.Members.Any(own => own.Address == m.Address)))
+        if (topology.Path is not { } path || TopologyStore.TryLoad(path) is not { } file || !StagedTopology.IsSameCluster(file, topology))
         {
             return topology;
         }

@@ -11,7 +11,7 @@ internal static class RecordedSettings
     /// <param name="stagingPath">The staging folder. It need not exist.</param>
     public static EtcdTopology Apply(EtcdTopology topology, string stagingPath)
     {
-        EtcdTopology? file = IfSameCluster(FileOf(topology), topology);
+        EtcdTopology? file = topology.Path is null ? null : IfSameCluster(TopologyStore.TryLoad(topology.Path), topology);
         EtcdTopology? staged = IfSameCluster(StagedTopology.Find(stagingPath), topology);
         if (file is null && staged is null)
         {
@@ -31,18 +31,5 @@ internal static class RecordedSettings
     }
 
     private static EtcdTopology? IfSameCluster(EtcdTopology? copy, EtcdTopology topology)
-        => copy?.Members.Any(m => topology.Members.Any(own => own.Address == m.Address)) == true ? copy : null;
-
-    // Null if there is no file, or if it is no longer a valid topology.
-    private static EtcdTopology? FileOf(EtcdTopology topology)
-    {
-        try
-        {
-            return topology.Path is null ? null : TopologyRules.Validate(TopologyStore.Load(topology.Path)).Topology;
-        }
-        catch (EtcdTopologyException)
-        {
-            return null;
-        }
-    }
+        => copy is not null && StagedTopology.IsSameCluster(copy, topology) ? copy : null;
 }

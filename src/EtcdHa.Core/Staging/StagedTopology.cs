@@ -45,7 +45,7 @@ internal static class StagedTopology
     private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
     {
         EtcdTopology? staged = Find(stagingPath);
-        return staged is null || staged.Members.Any(m => topology.Members.Any(own => own.Address == m.Address))
+        return staged is null || IsSameCluster(staged, topology)
             ? staged
             : throw new EtcdStagingException("StagingFolderForeign", stagingPath, staged, topology);
     }
@@ -95,4 +95,8 @@ internal static class StagedTopology
 
     private static string NameOf(EtcdTopology topology)
         => topology.InitialClusterToken ?? (IsUndecided(topology) ? "a new one" : TopologyFile.NoToken);
+
+    /// <summary>True if a saved copy describes the topology's cluster: at least one member address is in both.</summary>
+    public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
+        => copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
 }
