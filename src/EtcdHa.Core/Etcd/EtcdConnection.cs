@@ -161,8 +161,8 @@ internal sealed partial class EtcdConnection : IDisposable
         try
         {
             await stream.WriteAsync(Request(path), cancellation);
-            Match told = wanted.Match(await reader.ReadToEndAsync(cancellation));
-            return told.Success ? told.Groups[1].Value : null;
+            Match match = wanted.Match(await reader.ReadToEndAsync(cancellation));
+            return match.Success ? match.Groups[1].Value : null;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {

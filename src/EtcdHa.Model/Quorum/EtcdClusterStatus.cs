@@ -46,7 +46,7 @@ public sealed record EtcdClusterStatus
     public ulong? Lag { get; init; }
 
     /// <summary>When the first certificate ends, UTC: of the CA, of the API servers, and of those that the members show clients and each
-    /// other. <c>Get-EtcdCertificate</c> shows all. Null when it could not be told.</summary>
+    /// other. <c>Get-EtcdCertificate</c> shows all. Null if it is unknown.</summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
     /// <summary>True when the topology lists control plane hosts and the API server's certificate was checked on each.</summary>

@@ -48,7 +48,7 @@ public sealed record EtcdMemberStatus
     /// <summary>Why it is so, in words; empty when it serves and can restart safely.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The cmdlet that mends it; empty when it serves and can restart safely.</summary>
+    /// <summary>The cmdlet that fixes it; empty when it serves and can restart safely.</summary>
     public string Remedy { get; init; } = "";
 
     /// <summary>Name and state.</summary>

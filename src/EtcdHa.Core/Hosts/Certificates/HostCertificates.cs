@@ -53,7 +53,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         (SeenCertificates seen, HostAnswer answer) = await LookAsync(
             session,
             [etcd, routes],
-            told => CertificateFile.OfMember(topology.CertificatesDirectory, told?.Of(etcd).Settings),
+            reply => CertificateFile.OfMember(topology.CertificatesDirectory, reply?.Of(etcd).Settings),
             name => KubeadmCertificates.LeavesOf(topology, member).FirstOrDefault(profile => profile.Name == name),
             cancellationToken);
         return seen with
@@ -69,7 +69,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         => (await LookAsync(
             session,
             [HostApiServer.Query],
-            told => CertificateFile.OfApiServer(place.Topology.ControlPlaneCertificatesDirectory, told?.Of(HostApiServer.Query).Manifest),
+            reply => CertificateFile.OfApiServer(place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(HostApiServer.Query).Manifest),
             _ => null,
             cancellationToken)).Seen.Rows;
 

@@ -37,7 +37,7 @@ internal sealed partial record InspectedHost(
 
     public PlacedCertificate? Authority => Certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName);
 
-    /// <summary>The etcd version of a member that runs or was stopped. A manifest that does not start proves no version.</summary>
+    /// <summary>The etcd version of a member that runs or was stopped. A manifest that does not start is ignored.</summary>
     public Version? Version
         => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;
 
