@@ -76,7 +76,8 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     // On demand, as it is tested with real etcds elsewhere.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public void Fault13_A_cluster_whose_CA_has_ended_gets_another_one_and_keeps_its_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -111,7 +112,8 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     // On demand: it takes two minutes.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault39_With_the_staging_folder_lost_after_the_second_pass_the_certificates_live_on_and_a_new_CA_takes_over()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -134,7 +136,8 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     // On demand: it takes three minutes.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
     {
         const string Authority = "/etc/kubernetes/pki/etcd/ca";
@@ -185,7 +188,8 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     // On demand: it takes some minutes.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Killed_after_each_step_in_turn_a_rotation_ends_on_the_last_of_many_workstations_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

@@ -17,12 +17,14 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
         => ReplaceAsync(new Regex("Updated|Created", RegexOptions.None, TimeSpan.FromSeconds(1)), times: 1);
 
     // On demand: it replaces a member some eight times.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public Task Fault18_A_replacement_is_ended_by_another_workstation_after_whichever_step_the_first_was_lost()
         => ReplaceAsync(Replacement(), times: 100);
 
     // On demand: a dozen workstations, one after the other.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault23_An_update_goes_on_with_another_workstation_after_each_step_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -46,7 +48,8 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
     }
 
     // On demand: ten workstations, one after the other.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault35_A_renewal_is_ended_by_another_workstation_after_whichever_step_the_first_was_lost()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

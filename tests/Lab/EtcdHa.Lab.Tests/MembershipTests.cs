@@ -110,7 +110,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: a host without power is waited for.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault18_A_host_that_was_cut_is_replaced_by_itself_wiped_or_by_another_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
@@ -145,7 +146,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: it waits until the member had its time.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault20_A_learner_that_never_starts_is_taken_out_again_and_the_next_one_joins()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
@@ -167,7 +169,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: a cluster of its own.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault51_A_learner_that_somebody_started_with_a_wrong_initial_cluster_is_told_and_repaired()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -192,7 +195,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: five members. All three of the topology serve, and none of them can be missed.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task With_five_voters_for_a_topology_of_three_and_the_other_two_down_no_member_is_disturbed()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5), known = [.. hosts.Take(3)];
@@ -213,7 +217,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: a cluster of its own, whose members hang in turn for longer than an election takes.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public void Fault45_While_one_leader_after_the_other_hangs_no_member_is_restarted()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -236,7 +241,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: a cluster of its own.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault80_Members_that_compact_all_the_time_under_a_writer_are_never_said_to_differ()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -252,7 +258,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // On demand: 200 MB through a way of 4 MB/s take a minute or two.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault52_A_learner_on_a_slow_way_votes_only_once_it_has_the_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
@@ -276,7 +283,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // A cluster of its own, whose etcds look for such data often: two minutes.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public void Fault79_A_member_with_other_data_gets_the_others_and_the_alarm_is_cleared()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);

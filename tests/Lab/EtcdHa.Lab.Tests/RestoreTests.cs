@@ -52,7 +52,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Contains("/var/lib/etcd.", _hosts[0].Root("ls -d /var/lib/etcd.*/member"), StringComparison.Ordinal);
     }
 
-    [LabFact(Explicit = true)] // About a minute and a half: the same steps as above, twice.
+    [LabFact]
+    [Soak]
     public void Faults73_74_All_lost_their_data_and_a_restore_of_a_snapshot_that_was_killed_at_the_second_host_is_gone_on_with_by_another_workstation()
     {
         EtcdTopology topology = Begin();
@@ -93,7 +94,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.True(restored.Revision >= restored.RestoredRevision + 1_000_000_000, $"{restored.Revision} after {restored.RestoredRevision}");
     }
 
-    [LabFact(Explicit = true)] // Three quarters of a minute.
+    [LabFact]
+    [Soak]
     public void Fault75_An_etcd_that_cannot_raise_revisions_restores_only_where_that_is_wanted()
     {
         EtcdTopology topology = Begin("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
@@ -111,7 +113,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));
     }
 
-    [LabFact(Explicit = true)] // Two restores and a repair.
+    [LabFact]
+    [Soak]
     public void Two_hosts_are_cut_and_wiped_and_a_snapshot_is_restored_without_one_of_them_and_then_again_with_higher_revisions()
     {
         EtcdTopology topology = Begin();
@@ -148,7 +151,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.True(Watch(from: 1) > seen);
     }
 
-    [LabFact(Explicit = true)] // A restore, and a restart of each member.
+    [LabFact]
+    [Soak]
     public void Data_that_fills_the_quota_serves_once_that_is_raised_and_the_topologys_file_is_of_use_meanwhile()
     {
         EtcdTopology topology = Begin();

@@ -28,7 +28,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     // On demand: each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task A_rolling_change_waits_for_kubelets_that_are_as_slow_as_in_life_and_no_write_fails()
     {
         const string Install = "Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging";
@@ -214,7 +215,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     // On demand: the same rule is tested with views (Fault45).
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault30_On_a_flapping_network_no_member_is_restarted_and_the_same_command_does_it_later()
     {
         string before = Hosts[1].Processes();

@@ -54,7 +54,8 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     // These two on demand, as they are tested with a real etcd elsewhere.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public void Fault34_With_an_expired_peer_certificate_a_healthy_member_is_not_restarted_before_it_is_renewed()
     {
         Expire(Hosts[1], "etcd/peer");
@@ -87,7 +88,8 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         string[] Others() => [.. Hosts.Skip(1).Select(h => h.Sha256(OnHost + "etcd/server.crt"))];
     }
 
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public void Fault35_A_new_key_beside_the_old_certificate_is_found_and_completed()
     {
         string[] processes = Processes();

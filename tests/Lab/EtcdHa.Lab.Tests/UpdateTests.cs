@@ -39,7 +39,8 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     // On demand: a minute each.
-    [LabTheory(Explicit = true)]
+    [LabTheory]
+    [Soak]
     [InlineData("3.5.16", "3.5.30")]
     [InlineData("3.5.30", "3.5.16")]
     public async Task Fault63_Another_patch_with_the_last_member_held_can_go_back_and_no_write_fails(string from, string to)
@@ -61,7 +62,8 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     // On demand: a cluster of its own, updated in part.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public void Faults59_60_An_unknown_argument_bars_the_way_and_a_member_that_is_behind_stands_first_on_it()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -82,7 +84,8 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     // 40 s; what of it is not Fault63's needs no host.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault61_A_patch_and_then_another_manifest_once_all_hosts_have_the_same_image_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -107,7 +110,8 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     // Two minutes: a member that does not come back is waited for. etcd 3.5 ends at a logger that 3.4 has.
-    [LabFact(Explicit = true)]
+    [LabFact]
+    [Soak]
     public async Task Fault62_A_member_whose_new_etcd_does_not_start_pauses_the_update_and_it_goes_on_or_back()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -142,7 +146,8 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     // Two minutes each. Debian has no etcd 3.6, and no 3.5 from which it may follow: 3.5.30 stands for them, so that the update ends before 3.6.
-    [LabTheory(Explicit = true)]
+    [LabTheory]
+    [Soak]
     [InlineData(false)]
     [InlineData(true)]
     public async Task What_clients_of_etcd_2_left_is_found_before_etcd_3_6_would_not_start_with_it(bool isThere)
