@@ -7,6 +7,11 @@ cgroup_roots() {
     awk '$3 == "cgroup2" || ($3 == "cgroup" && $4 ~ /name=systemd/) { print $2 }' /proc/mounts
 }
 
+# The v1 hierarchies with controllers, which a real kubelet needs. A machine with only cgroup v2 has none.
+controller_roots() {
+    awk '$3 == "cgroup" && $4 !~ /name=/ { print $2 }' /proc/mounts
+}
+
 cgroup_name() { echo "etcdha-lab-$LAB_NETNS${1:+/$1}"; }
 
 # join_cgroup NAME: this very process enters.
@@ -15,6 +20,25 @@ join_cgroup() {
     for root in $(cgroup_roots); do
         mkdir -p "$root/$(cgroup_name "$1")"
         echo $BASHPID >"$root/$(cgroup_name "$1")/cgroup.procs"
+    done
+}
+
+# join_controllers HOST: this very process enters the host's own cgroup of every controller, so that each kubelet has its own kubepods.
+join_controllers() {
+    local root dir controller
+    for root in $(controller_roots); do
+        for dir in "$root/$(cgroup_name)" "$root/$(cgroup_name "$1")"; do
+            mkdir -p "$dir"
+            [ ! -e "$dir/cpuset.cpus" ] || cp "$root"/cpuset.{cpus,mems} "$dir/"
+        done
+        # By default, the whole lab would get the CPU share of one process.
+        [ ! -e "$dir/cpu.shares" ] || echo 6144 >"$dir/../cpu.shares"
+        echo $BASHPID >"$dir/cgroup.procs"
+    done
+    [ -z "$(controller_roots)" ] || return 0
+    root=$(cgroup_roots)
+    for controller in $(<"$root/cgroup.subtree_control"); do
+        echo "+$controller" >"$root/$(cgroup_name)/cgroup.subtree_control"
     done
 }
 
@@ -39,7 +63,7 @@ end_cgroup() {
         kill -KILL $pids 2>/dev/null || true
         sleep 0.1
     done
-    for root in $(cgroup_roots); do
+    for root in $(cgroup_roots) $(controller_roots); do
         dir=$root/$(cgroup_name "${1:-}")
         [ ! -d "$dir" ] || try_for 5 remove_cgroup_dirs "$dir" || say "left behind: $dir"
     done

@@ -11,7 +11,7 @@ nspawn_prepare() {
 
 nspawn_plug() { plug_veth "$1"; }
 
-# The disk: an overlay over the root file system, but plain directories for podman, whose own overlay cannot lie on one.
+# The disk: an overlay over the root file system, but plain directories for the container runtime, whose own overlay cannot lie on one.
 nspawn_create() { # HOST
     local machine
     machine=$(machine_dir "$1")
@@ -19,7 +19,11 @@ nspawn_create() { # HOST
     rm -rf "$machine/disk.partial"
     mkdir -p "$machine/disk.partial"/{root,work}
     cp -a "$machine/seed" "$machine/disk.partial/upper"
-    copy_storage "$ROOTFS/var/lib/containers" "$machine/disk.partial/containers"
+    if lab_is_real; then
+        mkdir "$machine/disk.partial/containers"
+    else
+        copy_storage "$ROOTFS/var/lib/containers" "$machine/disk.partial/containers"
+    fi
     mv "$machine/disk.partial" "$machine/disk"
 }
 
@@ -38,20 +42,26 @@ copy_storage() { # FROM TO
 
 # In the launcher's process, in its own mount namespace. With --keep-unit nspawn leaves a reboot to who started it: 133.
 launch_nspawn() { # HOST
-    local disk status=133
-    disk=$(machine_dir "$1")/disk
+    local disk layers status=133 storage=/var/lib/containers unified=1 boot=()
+    disk=$(machine_dir "$1")/disk layers=$(cat "$LAB_STATE/rootfs")
     join_cgroup "$1"
+    if lab_is_real; then
+        layers=$(cat "$LAB_STATE/kubernetes"):$layers storage=/var/lib/containerd
+        join_controllers "$1"
+        # Where the machine has its controllers in cgroup v1, a host with cgroup v2 would have none.
+        [ -z "$(controller_roots)" ] || unified=0 boot=(SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0)
+    fi
     # nspawn's locks and mount points for machined, which is not told: on a file system that goes with the host.
     mkdir -p /run/systemd/nspawn
     mount -t tmpfs tmpfs /run/systemd/nspawn
-    mount -t overlay overlay -o "lowerdir=$(cat "$LAB_STATE/rootfs"),upperdir=$disk/upper,workdir=$disk/work" "$disk/root"
-    export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network
+    mount -t overlay overlay -o "lowerdir=$layers,upperdir=$disk/upper,workdir=$disk/work" "$disk/root"
+    export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=$unified SYSTEMD_NSPAWN_API_VFS_WRITABLE=network
     while [ $status -eq 133 ]; do
         status=0
         systemd-nspawn --quiet --boot --directory="$disk/root" --machine="$1" --hostname="$1" \
             --register=no --keep-unit --capability=all --system-call-filter='keyctl add_key request_key bpf' \
-            --network-namespace-path="/run/netns/$(host_netns "$1")" --bind="$disk/containers:/var/lib/containers" \
-            --kill-signal=SIGRTMIN+4 --resolv-conf=off --timezone=off --link-journal=no --console=read-only ||
+            --network-namespace-path="/run/netns/$(host_netns "$1")" --bind="$disk/containers:$storage" \
+            --kill-signal=SIGRTMIN+4 --resolv-conf=off --timezone=off --link-journal=no --console=read-only "${boot[@]}" ||
             status=$?
     done
 }

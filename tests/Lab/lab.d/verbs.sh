@@ -2,11 +2,12 @@
 # The commands.
 
 verb_up() {
-    local count='' driver='' running
+    local count='' driver='' kubelet='' running
     while [ $# -gt 0 ]; do
         case $1 in
             --hosts) count=${2:?--hosts needs a number}; shift 2 ;;
             --driver) driver=${2:?--driver needs a name}; shift 2 ;;
+            --kubelet) kubelet=${2:?--kubelet needs a value}; need_kubelet_setting "$kubelet"; shift 2 ;;
             *) die "lab up: unknown option $1" ;;
         esac
     done
@@ -18,12 +19,14 @@ verb_up() {
     [[ $count =~ ^[1-9]$ ]] || die "--hosts takes 1 to $LAB_MAX_HOSTS"
     case $driver in nspawn | uml) ;; *) die "no driver $driver; there are nspawn and uml" ;; esac
     [ -z "$running" ] || [ "$running" = "$driver" ] || die "the lab is up with driver $running; first: lab down"
+    kubelet=${kubelet:-$(lab_kubelet)}
+    [ -z "$(lab_hosts)" ] || [ "$kubelet" = "$(lab_kubelet)" ] || die "the lab is up with kubelet $(lab_kubelet); first: lab down"
     if up_is_complete "$count"; then
         write_topology
         say "all $count hosts are up"
         return
     fi
-    bring_up "$count" "$driver"
+    bring_up "$count" "$driver" "$kubelet"
     write_topology
     say "$count hosts answer ssh"
 }
@@ -33,6 +36,7 @@ write_topology() {
     local tag
     tag=$(sed -n 's,^registry\.k8s\.io/etcd:\(3\.5\..*\),\1,p' "$(cat "$LAB_STATE/rootfs")/usr/lib/etcdha-lab/images" | sort -V | tail -n 1)
     sed -e /yaml-language-server/d -e "s,/run/etcdha-lab/,$LAB_STATE/,g" -e "s,^imageTag: .*,imageTag: $tag," "$LAB_DIR/topology.yaml" >"$LAB_STATE/topology.yaml"
+    ! lab_is_real || sed -i "s,^kubernetesVersion: .*,kubernetesVersion: $(cat "$(cat "$LAB_STATE/kubernetes")/usr/lib/etcdha-lab/kubernetes-version")," "$LAB_STATE/topology.yaml"
 }
 
 # Already there, and made of today's files: nothing to do.
@@ -44,7 +48,7 @@ up_is_complete() { # COUNT
     done
 }
 
-bring_up() { # COUNT DRIVER
+bring_up() { # COUNT DRIVER KUBELET
     local host number hosts=()
     install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base
     end_cgroup build
@@ -53,6 +57,7 @@ bring_up() { # COUNT DRIVER
     mkdir -p "$LAB_STATE"
     echo "$2" >"$LAB_STATE/driver"
     chmod 0700 "$LAB_STATE"
+    [ -n "$(lab_hosts)" ] || pick_kubelet "$3"
     make_credentials
     network_up
     for ((number = 0; number < $1; number++)); do hosts+=("infra$number"); done
@@ -89,6 +94,38 @@ make_credentials() {
     [ -e "$LAB_STATE/id_ed25519" ] || ssh-keygen -q -t ed25519 -N '' -C "etcdha lab" -f "$LAB_STATE/id_ed25519"
     [ -e "$LAB_STATE/operator-password" ] ||
         (umask 077 && LC_ALL=C tr -dc a-z0-9 </dev/urandom 2>/dev/null | head -c 16 >"$LAB_STATE/operator-password") || true
+}
+
+verb_fetch() {
+    need_kubelet_setting "${1:-real}"
+    take_lock
+    ensure_kubernetes_programs "${1:-real}"
+    ensure_rootfs
+    ensure_kubernetes "${1:-real}" >/dev/null
+}
+
+# Works inside `lab exec` too, if `lab fetch` ran before: the lab's network reaches no package mirror.
+verb_reinstall() {
+    need_lab
+    need_kubelet_setting "${1:-}"
+    [ "$(lab_driver)" = nspawn ] || die "lab reinstall needs the nspawn driver"
+    take_lock
+    pick_kubelet "$1"
+    reinstall_hosts
+}
+
+reinstall_hosts() {
+    local host
+    pick_rootfs
+    inside_network nft flush ruleset
+    for host in $(lab_hosts); do
+        unplug "$host"
+        end_cgroup "$host"
+        rm -rf "$(machine_dir "$host")/disk"
+        power_on "$host"
+    done
+    write_topology
+    for host in $(lab_hosts); do wait_for_ssh "$host"; done
 }
 
 verb_down() {
@@ -221,6 +258,7 @@ ETCDHA_LAB_STATE=$LAB_STATE
 ETCDHA_LAB_HOME=$LAB_HOME
 ETCDHA_LAB_NETNS=$LAB_NETNS
 ETCDHA_LAB_DRIVER=$(lab_driver || true)
+ETCDHA_LAB_KUBELET=$(lab_kubelet)
 ETCDHA_LAB_HOSTS=${members[*]}
 ETCDHA_LAB_HOSTS6=${members6[*]}
 ETCDHA_LAB_TOPOLOGY=$LAB_STATE/topology.yaml
@@ -243,6 +281,7 @@ verb_reset() {
     local host jobs=()
     need_lab
     take_lock
+    ! lab_is_real || { reinstall_hosts; return; }
     write_topology # without the ID of the cluster that was built with it
     inside_network nft flush ruleset
     for host in $(lab_hosts); do
