@@ -71,7 +71,7 @@ build_kubernetes() { # DIRECTORY
     version=$("$KUBERNETES_PROGRAMS/kubelet" --version | cut -d' ' -f2)
     fetch_packages "$LAB_SUITE" "$1/fetch" containerd runc
     cp -a "$1/fetch/all/usr" "$1/"
-    rm -rf "$1/fetch" "$1/usr/share"
+    rm -rf "${1:?}"/{fetch,usr/share}
     cp -a --no-preserve=ownership "$LAB_DIR/kubernetes/." "$1/"
     for program in $KUBERNETES_NODE; do
         install -m 0755 "$KUBERNETES_PROGRAMS/$program" "$1/usr/bin/"

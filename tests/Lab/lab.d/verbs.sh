@@ -104,6 +104,8 @@ verb_fetch() {
     ensure_kubernetes "${1:-real}" >/dev/null
 }
 
+verb_fetched() { [ -d "$(kubernetes_dir "${1:-real}" 2>/dev/null)" ]; }
+
 # Works inside `lab exec` too, if `lab fetch` ran before: the lab's network reaches no package mirror.
 verb_reinstall() {
     need_lab

@@ -18,6 +18,9 @@ public static class LabEnvironment
     /// <summary>nspawn or uml.</summary>
     internal static string Driver => Variable("ETCDHA_LAB_DRIVER");
 
+    /// <summary>The kubelet that the lab was started with: stand-in, real or a version.</summary>
+    internal static string Kubelet => Variable("ETCDHA_LAB_KUBELET");
+
     /// <summary>The network namespace, which is the lab's name.</summary>
     internal static string Network => Variable("ETCDHA_LAB_NETNS");
 
@@ -33,6 +36,10 @@ public static class LabEnvironment
     /// <summary>Runs one of the lab's commands: off, cut, on, reset.</summary>
     internal static void Lab(params string[] arguments)
         => LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), arguments, null, TimeSpan.FromMinutes(5)).RequireSuccess();
+
+    /// <summary>Whether <c>lab reinstall</c> has all that it needs for a real kubelet, without a download.</summary>
+    internal static bool CanInstall(string kubelet)
+        => Driver == "nspawn" && LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["fetched", kubelet], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
 
     internal static System.Security.SecureString Secure(string text)
     {

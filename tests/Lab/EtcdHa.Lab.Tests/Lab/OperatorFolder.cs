@@ -54,9 +54,9 @@ internal sealed class OperatorFolder : IDisposable
         return new(Path + suffix);
     }
 
-    public ScriptResult Run(string script) => _session.Run(script, Timeout);
+    public ScriptResult Run(string script, TimeSpan? timeout = null) => _session.Run(script, timeout ?? Timeout);
 
-    public ScriptResult Succeed(string script) => Run(script).RequireNoErrors();
+    public ScriptResult Succeed(string script, TimeSpan? timeout = null) => Run(script, timeout).RequireNoErrors();
 
     /// <summary>The id of the script's first error; empty if there is none.</summary>
     public string ErrorOf(string script) => Run(script).Errors is [{ } error, ..] ? error.FullyQualifiedErrorId.Split(',')[0] : "";

@@ -1,0 +1,32 @@
+namespace EtcdHa.Lab.Tests.Lab;
+
+/// <summary>Real kubeadm and kubectl on a host of a <see cref="RealLab"/>.</summary>
+internal static class ControlPlaneHost
+{
+    // The lab has no images of kube-proxy and CoreDNS. The other checks are about the machine, not about etcd.
+    private const string Ignored = "--ignore-preflight-errors=ImagePull,SystemVerification,NumCPU,Swap";
+    private const string Prepare = "/usr/lib/etcdha-lab/import-images control-plane";
+
+    /// <summary>Runs <c>kubeadm init</c>, including its checks of the external etcd.</summary>
+    /// <param name="host">The host, which already has the etcd client files.</param>
+    /// <param name="configuration">The ClusterConfiguration that New-EtcdExternalConfig wrote.</param>
+    public static void KubeadmInit(this LabHost host, string configuration)
+    {
+        host.Write("/root/kubeadm-config.yaml", configuration);
+        host.Root($"{Prepare}\nkubeadm init --config /root/kubeadm-config.yaml --skip-phases=addon {Ignored}", timeoutSec: 360);
+    }
+
+    /// <summary>Runs <c>kubeadm join --control-plane</c>.</summary>
+    public static void KubeadmJoin(this LabHost host, LabHost first)
+    {
+        string key = first.Root("kubeadm init phase upload-certs --upload-certs --config /root/kubeadm-config.yaml | tail -n 1");
+        string join = first.Root($"kubeadm token create --print-join-command --certificate-key {key}");
+        host.Root($"{Prepare}\n{join} {Ignored}", timeoutSec: 360);
+    }
+
+    public static string Kubectl(this LabHost host, string arguments)
+        => host.Root($"kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://{host.Address}:6443 {arguments}");
+
+    /// <summary>The process ID of the API server, which changes when the API server restarts.</summary>
+    public static string ApiServerProcess(this LabHost host) => host.Root("pgrep -x kube-apiserver");
+}

@@ -1,0 +1,132 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Operations under a real kubelet and containerd, with a control plane from <c>kubeadm init</c> and a client that keeps writing.</summary>
+public sealed class RealKubernetesTests
+{
+    [LabFact]
+    public async Task A_cluster_is_installed_renewed_changed_backed_up_and_restored_and_no_acknowledged_write_is_lost()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        (LabHost spare, LabHost controlPlane) = (hosts[3], hosts[4]);
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder);
+        InitControlPlane(folder, controlPlane);
+        await using var client = new KubernetesClient(controlPlane);
+
+        const string ClientCertificate = "/etc/kubernetes/pki/apiserver-etcd-client.crt";
+        string oldCertificate = controlPlane.Sha256(ClientCertificate);
+        await client.WithoutFailuresAsync("renewal", () => folder.Succeed("T | Update-EtcdCertificate"));
+        Assert.NotEqual(oldCertificate, controlPlane.Sha256(ClientCertificate));
+
+        await client.WithoutFailuresAsync(
+            "member replacement", () => folder.Succeed($"T | Add-EtcdMember {spare.Name}={spare.Address}; T | Remove-EtcdMember -Member infra2"));
+        await client.WithoutFailuresAsync("backup", () => folder.Succeed("T | Backup-EtcdCluster -Path ./under-load"));
+        client.RequireNothingLost();
+
+        string apiServer = controlPlane.ApiServerProcess();
+        await client.WithOutageAsync("restore", () =>
+        {
+            // No backup holds the writes that follow it, so the client pauses between the last backup and the loss of the hosts.
+            client.Paused(() =>
+            {
+                folder.Succeed("$backup = T | Backup-EtcdCluster -Path ./last");
+                controlPlane.Kubectl("create configmap newer-than-the-backup");
+                MemberData.LoseHost(hosts[0], hosts[1], spare);
+            });
+            folder.Succeed("T | Restore-EtcdCluster -Snapshot $backup.Snapshot.Path -ClusterName 'infra0,infra1,infra3'");
+        });
+
+        Assert.NotEqual(apiServer, controlPlane.ApiServerProcess());
+        Assert.DoesNotContain("newer-than-the-backup", KubernetesClient.CachedConfigMaps(controlPlane));
+        await client.WithoutFailuresAsync("comparison", folder.RequireNoDrift);
+        client.RequireNothingLost();
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task No_request_fails_during_a_CA_rotation_with_two_API_servers()
+    {
+        LabHost[] controlPlane = [.. LabEnvironment.Hosts(5).Skip(3)];
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder);
+        InitControlPlane(folder, controlPlane);
+        await using var client = new KubernetesClient(controlPlane);
+        const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
+        string oldAuthority = controlPlane[0].Sha256(Authority);
+        string[] apiServers = [.. controlPlane.Select(host => host.ApiServerProcess())];
+
+        await client.WithoutFailuresAsync("CA rotation", () => folder.Succeed("T | Update-EtcdCertificateAuthority", TimeSpan.FromMinutes(15)));
+
+        Assert.All(controlPlane, host => Assert.NotEqual(oldAuthority, host.Sha256(Authority)));
+        Assert.All(controlPlane, (host, index) => Assert.NotEqual(apiServers[index], host.ApiServerProcess()));
+        client.RequireNothingLost();
+        folder.RequireNoDrift();
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task No_request_fails_during_an_upgrade_and_a_restore_from_the_survivor_loses_no_acknowledged_write()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
+        using var lab = RealLab.Start();
+        Parallel.ForEach(hosts.Take(3), host => host.Root("/usr/lib/etcdha-lab/import-images etcd/3.5.16-0"));
+        using var folder = OperatorFolder.Build(lab.Folder, imageTag: "3.5.16-0");
+        InitControlPlane(folder, hosts[3]);
+        await using var client = new KubernetesClient(hosts[3]);
+
+        await client.WithoutFailuresAsync(
+            "upgrade", () => folder.Succeed("T | Update-EtcdCluster -EtcdVersion ($lab.ImageTag -replace '-.*')", TimeSpan.FromMinutes(10)));
+        Assert.All(folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>(), health => Assert.NotEqual("3.5.16", health.Version));
+
+        // Only the leader is certain to have every acknowledged write.
+        string leader = folder.Succeed("(T | Test-EtcdClusterHealth | Where-Object IsLeader).Member.Name").As<string>().Single();
+        await client.WithOutageAsync("restore", () =>
+        {
+            MemberData.LoseHost([.. hosts.Take(3).Where(host => host.Name != leader)]);
+            folder.Succeed($"T | Restore-EtcdCluster -FromMember {leader} -ClusterName 'infra0,infra1,infra2'", TimeSpan.FromMinutes(10));
+        });
+        client.RequireNothingLost();
+    }
+
+    // 1.17 is the oldest version that conda-forge has. Its kubeadm still reads v1beta1.
+    [LabFact]
+    [Soak]
+    public void The_first_generation_of_the_guide_works_with_a_real_kubelet_and_kubeadm_of_1_17()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var lab = RealLab.Start("1.17.5");
+        Parallel.ForEach(hosts, host => host.Root("/usr/lib/etcdha-lab/import-images etcd/3.4.23-0"));
+        using var session = new LabSession();
+        session.Set("hosts", hosts);
+        session.Set("staging", lab.Folder);
+
+        IEnumerable<EtcdEndpointHealth> health = session.Run(
+            """
+            $hosts | New-EtcdMember |
+                New-EtcdTopology -KubernetesVersion v1.17.5 -KubeadmApiVersion v1beta1 -ImageTag 3.4.23-0 `
+                    -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS |
+                Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging | New-EtcdCertificateSet | Copy-EtcdMemberFiles |
+                Install-EtcdStaticPod -Generator Kubeadm | Test-EtcdClusterHealth -Wait -TimeoutSec 120
+            """,
+            OperatorFolder.Timeout).RequireNoErrors().As<EtcdEndpointHealth>();
+
+        Assert.Equal([true, true, true], health.Select(endpoint => endpoint.Healthy));
+        Assert.All(hosts, host => Assert.Contains("--pod-manifest-path=", host.Root("pgrep -ax kubelet"), StringComparison.Ordinal));
+        Assert.All(hosts, host => Assert.Contains("kubeadm.k8s.io/v1beta1", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal));
+    }
+
+    private static void InitControlPlane(OperatorFolder folder, params LabHost[] hosts)
+    {
+        folder.Succeed($"""
+            T | New-EtcdExternalConfig ./kubeadm-config.yaml
+            T | Copy-EtcdClientFiles {string.Join(", ", hosts.Select(host => $"ubuntu@{host.Address}"))}
+            """);
+        hosts[0].KubeadmInit(File.ReadAllText(folder.Path + "/kubeadm-config.yaml") + $"controlPlaneEndpoint: {hosts[0].Address}:6443\n");
+        foreach (LabHost host in hosts.Skip(1))
+        {
+            host.KubeadmJoin(hosts[0]);
+        }
+    }
+}
