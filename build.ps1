@@ -12,10 +12,14 @@ The lab needs Linux and root; it installs what else it needs from the machine's 
 
 .PARAMETER Task
 Build    builds the solution; EtcdHa.psd1 at the top can then be imported.
-Test     builds and packages, then runs every test; on Linux as root also those that need the lab. Ends with "N passed, N failed, N skipped".
+Unit     builds and runs the unit tests. They need no root and no network, and run on any operating system.
+Test     builds and packages, then runs the unit, integration, acceptance and lab tests, and a share of the soak tests.
+Soak     builds and packages, then runs all the long tests.
+         These three end with "N passed, N failed, N skipped", and write logs and junit.xml to output/test-results.
+Mutation runs Stryker.NET over the quorum, start and identity rules; see tests/Mutation.md.
 Package  builds Release into output/EtcdHa/<version>, the folder that goes onto a module path, and output/EtcdHa.<version>.nupkg, which Install-PSResource installs.
 Format   checks the code's style and changes nothing.
-Lab      builds, starts three hosts on this machine, runs the documented procedure on them and shows the cluster's health.
+Lab      builds, starts three hosts with a real kubelet on this machine, runs the documented procedure on them and shows the cluster's health.
 LabDown  ends the lab; nothing of it stays mounted or running.
 Benchmark packages, and measures the module against its rivals on a lab of seven hosts: a table, and output/speed.json.
 
@@ -24,25 +28,40 @@ Debug (default) or Release; Package always takes Release.
 
 .PARAMETER Scenario
 What Benchmark measures; docs/speed.md names them. Default: all.
+
+.PARAMETER KubernetesPath
+A folder with kubelet, kubeadm, kubectl, kube-apiserver, kube-controller-manager and kube-scheduler for the lab.
+By default, the lab installs them from conda-forge with the micromamba or conda on the PATH.
+
+.PARAMETER Commit
+The commit hash that selects the share of soak tests for Test. Default: the commit that is checked out.
 #>
 [CmdletBinding()]
 param(
-    [ValidateSet('Build', 'Test', 'Package', 'Format', 'Lab', 'LabDown', 'Benchmark')]
+    [ValidateSet('Build', 'Unit', 'Test', 'Soak', 'Mutation', 'Package', 'Format', 'Lab', 'LabDown', 'Benchmark')]
     [string] $Task = 'Build',
 
     [ValidateSet('Debug', 'Release')]
     [string] $Configuration = 'Debug',
 
-    [string[]] $Scenario = @()
+    [string[]] $Scenario = @(),
+
+    [string] $KubernetesPath,
+
+    [ValidatePattern('^[0-9a-f]+$')]
+    [string] $Commit
 )
 
 $ErrorActionPreference = 'Stop'
 $root = $PSScriptRoot
 $lab = "$root/tests/Lab/lab"
 $version = (Import-PowerShellDataFile "$root/EtcdHa.psd1").ModuleVersion
+$results = "$root/output/test-results"
 $pester = "$root/output/pester/6.2.0"
 # The PowerShell that runs this script, as a command; the .NET tool's has no program of its own.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
+if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = Convert-Path $KubernetesPath }
+Import-Module "$root/tests/TestRunner.psm1" -Force
 
 # Runs a program, shows its output, and ends the build when it fails.
 function Invoke-Program {
@@ -51,15 +70,20 @@ function Invoke-Program {
     if ($LASTEXITCODE -ne 0) { throw "$args ended with exit code $LASTEXITCODE." }
 }
 
-# Builds quietly: the compiler's output is shown only when it fails.
+# Runs a program, and shows its output only when it fails.
+function Invoke-Quietly {
+    $program, [string[]] $arguments = $args
+    $log = & $program @arguments 2>&1
+    if ($LASTEXITCODE -ne 0) {
+        $log | Out-String
+        throw "$args ended with exit code $LASTEXITCODE."
+    }
+}
+
 function Invoke-Build {
     param([string] $Project = 'EtcdHa.sln', [string[]] $Argument = @('-c', $Configuration))
     "Building $Project"
-    $log = dotnet build "$root/$Project" -v quiet -nologo @Argument 2>&1
-    if ($LASTEXITCODE -ne 0) {
-        $log | Out-String
-        throw "dotnet build ended with exit code $LASTEXITCODE."
-    }
+    Invoke-Quietly dotnet build "$root/$Project" -v quiet -nologo @Argument
 }
 
 function Test-LabPossible {
@@ -75,108 +99,145 @@ function Get-Lab {
 # On new hosts: a run that was killed leaves its lab's disks behind, with the fault that a test had planted just then.
 function Start-Lab {
     param([string[]] $Command, [int] $HostCount)
-    Invoke-Program @Command down
-    Invoke-Program @Command up --hosts $HostCount
+    Invoke-Quietly @Command down
+    Invoke-Quietly @Command up --hosts $HostCount
+}
+
+# Prepares real Kubernetes for the lab. Returns nothing on success, and otherwise the reason in one line.
+function Install-LabKubernetes {
+    param([string] $Version = 'real')
+    $log = & $lab fetch $Version 2>&1
+    if ($LASTEXITCODE -ne 0) { "$($log | Select-Object -Last 1)" -replace '^lab: ' }
 }
 
 # xUnit's test projects are programs of their own.
+$core, $cmdlets, $inLab = 'EtcdHa.Core.Tests', 'EtcdHa.Tests', 'Lab/EtcdHa.Lab.Tests'
 function Get-TestProgram {
     param([string] $Project)
-    'dotnet', 'exec', "$root/$Project/bin/$Configuration/net10.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo'
+    'dotnet', 'exec', "$root/tests/$Project/bin/$Configuration/net10.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo', '-noAutoReporters'
+}
+
+# Lists a test program's classes or methods.
+function Find-Test {
+    param([string] $Project, [string] $Kind, [string[]] $Filter)
+    $program = Get-TestProgram $Project
+    Invoke-Program @program -list "$Kind/json" @Filter | ConvertFrom-Json
+}
+
+function New-XunitJob {
+    param([string] $Name, [string] $Project, [string[]] $Filter)
+    # The etcd processes of the labs are processes of this machine too. Tests that look for processes must not see them.
+    $isolation = if ($Project -eq $core -and $Task -ne 'Unit' -and (Test-LabPossible)) { 'unshare', '--pid', '--fork', '--kill-child', '--mount-proc' }
+    @{ Name = $Name; Command = @($isolation | Where-Object { $_ }) + (Get-TestProgram $Project) + $Filter + '-reporter', 'verbose', '-result-junit' }
+}
+
+# Each job installs the package into a home folder of its own.
+function New-PesterJob {
+    param([string] $Name, [string[]] $PowerShell, [string[]] $Argument = @())
+    $homeFolder = New-Item -ItemType Directory "$root/output/home/$Name" -Force
+    $script = '-NoProfile', '-File', "$root/tests/Acceptance/Invoke-Acceptance.ps1", '-Pester', "$pester/tools/Pester.psd1", '-Package', "$root/output"
+    @{ Name = $Name; Command = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" }) + $PowerShell + $script + $Argument + '-ResultPath' }
+}
+
+# Lab tests in several jobs, so that both labs finish at about the same time.
+function Split-LabJob {
+    param([string] $Name, [string] $Option, [string[]] $Value, [int] $Count, [string[]] $Filter)
+    $Value | Where-Object { $_ } | Group-Object { $Value.IndexOf($_) % $Count + 1 } | ForEach-Object {
+        New-XunitJob "$Name-$($_.Name)" $inLab ($Filter + ($_.Group | ForEach-Object { $Option, $_ }))
+    }
+}
+
+# Runs jobs on two labs. The jobs in $Local keep both cores busy, so they finish before any test waits for a cluster.
+function Invoke-OnLab {
+    param([hashtable[]] $Local, [hashtable[]] $OnHosts)
+    $labs = @(if (Test-LabPossible) { 'etcdha-test1', 'etcdha-test2' })
+    try {
+        $workers = foreach ($name in $labs) {
+            Start-Lab (Get-Lab $name) -HostCount 5 | Out-Host
+            @{ Prefix = (Get-Lab $name) + 'exec' }
+        }
+        if ($Local) { Invoke-TestJob $Local ($workers ?? @{}) $results }
+        Invoke-TestJob $OnHosts ($workers ?? @{}) $results
+    }
+    finally {
+        foreach ($name in $labs) {
+            $command = Get-Lab $name
+            Invoke-Quietly @command down | Out-Host
+        }
+    }
+}
+
+function Initialize-Test {
+    Invoke-Build
+    if (Test-Path $results) { Remove-Item $results -Recurse }
+    $null = New-Item -ItemType Directory $results
+    if ($Task -eq 'Unit') { return }
+
+    Invoke-Package
+    if (-not (Test-Path $pester)) { Invoke-Quietly dotnet package download "Pester@$(Split-Path $pester -Leaf)" --output "$root/output" }
+    if (-not (Test-LabPossible)) { return }
+
+    'Preparing the lab'
+    Invoke-Quietly $lab tools
+    foreach ($kubernetes in 'real', '1.17.5') {
+        Install-LabKubernetes $kubernetes | ForEach-Object { Write-Warning "The tests that need Kubernetes ($kubernetes) are skipped: $_" }
+    }
+}
+
+function Complete-Test {
+    param([object[]] $Result)
+    Export-TestReport $Result "$results/junit.xml"
+    "Logs and junit.xml are in $results."
+    Format-TestSummary $Result
+    if ($Result.Outcome -contains 'Failed') { exit 1 }
+}
+
+# Jobs for the soak tests with these names. Those of the core download kubeadm, which the lab's network does not allow.
+function New-SoakJob {
+    param([string[]] $Test, [int] $LabJobCount)
+    $byProject = $Test | Group-Object { $_ -replace '(?<=Tests)\..*' } -AsHashTable -AsString
+    Split-LabJob soak-lab -Option '-method' -Value $byProject['EtcdHa.Lab.Tests'] -Count $LabJobCount
+    foreach ($project in $core, $cmdlets | Where-Object { $byProject[$_] }) {
+        (New-XunitJob "soak-$project" $project ($byProject[$project] | ForEach-Object { '-method', $_ })) + @{ Outside = $true }
+    }
+}
+
+function Find-SoakTest {
+    $core, $cmdlets, $inLab | ForEach-Object { Find-Test $_ methods '-trait', 'tier=soak' }
+}
+
+function Invoke-Unit {
+    Initialize-Test
+    $jobs = $core, $cmdlets | ForEach-Object { New-XunitJob $_ $_ '-trait-', 'tier=integration', '-trait-', 'tier=soak' }
+    Complete-Test (Invoke-TestJob $jobs @{}, @{} $results)
 }
 
 function Invoke-Test {
-    Invoke-Build
-    Invoke-Package
-    if (-not (Test-Path $pester)) { Invoke-Program dotnet package download "Pester@$(Split-Path $pester -Leaf)" --output "$root/output" }
-    # Installed into a home of its own.
-    $null = New-Item -ItemType Directory "$root/output/home" -Force
-    $acceptance = @(if (-not $IsWindows) { 'env', "HOME=$root/output/home" }) + $pwsh +
-        @('-NoProfile', '-File', "$root/tests/Acceptance/Invoke-Acceptance.ps1", '-Pester', "$pester/tools/Pester.psd1", '-Package', "$root/output")
-    $inLab = Get-TestProgram tests/Lab/EtcdHa.Lab.Tests
+    Initialize-Test
+    $hash = if ($Commit) { $Commit } elseif (Test-Path "$root/.git") { git -C $root rev-parse --short=7 HEAD } else { '0' }
+    $share = Select-SoakShare (Find-SoakTest) $hash
+    "Commit $hash selects share $($share.Number) of $($share.Count) of the soak tests:"
+    $share.Tests | ForEach-Object { "  $_" }
 
-    # Two labs at the same time, as their tests mostly wait. In the first one they share a cluster, in the second each makes its own. Without
-    # labs every test that needs one says why it is skipped.
-    # The labs' etcds are processes of this machine, too: tests that look for processes must not see them.
-    $core = @(if (Test-LabPossible) { 'unshare', '--pid', '--fork', '--kill-child', '--mount-proc' }) + (Get-TestProgram tests/EtcdHa.Core.Tests)
-    $lanes = @(
-        @{ Lab = 'etcdha-test1'; Parts = ($inLab + '-trait', 'cluster=shared'), $acceptance, (Get-TestProgram tests/EtcdHa.Tests), $core }
-        @{ Lab = 'etcdha-test2'; Parts = , ($inLab + '-trait-', 'cluster=shared') }
-    )
-    try {
+    $short, $real = ('-trait-', 'tier=soak'), 'EtcdHa.Lab.Tests.RealKubernetesTests'
+    $onHosts = @(
+        New-XunitJob real-kubernetes $inLab ($short + '-class', $real)
+        New-XunitJob shared-cluster $inLab ($short + '-trait', 'cluster=shared')
+        New-SoakJob $share.Tests -LabJobCount 2
+        New-PesterJob acceptance $pwsh
+        Split-LabJob own-cluster -Option '-class' -Value (Find-Test $inLab classes ($short + '-trait-', 'cluster=shared', '-class-', $real)) -Count 6 -Filter $short
         if (Test-LabPossible) {
-            Invoke-Program $lab tools
-            foreach ($lane in $lanes) {
-                $lane.Prefix = Get-Lab $lane.Lab
-                Start-Lab $lane.Prefix -HostCount 5
-            }
+            $install = "$root/tests/Acceptance/Install-PowerShell.ps1"
+            New-PesterJob acceptance-7.4-tls1.2 (& $install -Version 7.4 -Destination "$root/output/pwsh-7.4") '-Core', '-Tls12'
+            New-PesterJob acceptance-7.5 (& $install -Version 7.5 -Destination "$root/output/pwsh-7.5") '-Core'
         }
-        # What a lane does: its parts one after the other, each with its output and, at the end, what came of it.
-        $run = {
-            $lane = $_
-            foreach ($part in $lane.Parts) {
-                [string[]] $command = if ($lane.Prefix) { $lane.Prefix + 'exec' + $part } else { $part }
-                $program, $arguments = $command
-                $count = $errors = $failed = $skipped = $onDemand = 0
-                $faults = $methods = @()
-                $none = $margin = [int]::MaxValue
-                & $program @arguments 2>&1 | Where-Object { "$_" -notmatch '^Ok, passed \d+ tests' } | ForEach-Object {
-                    $line = "$_" -replace "`e\[[0-9;]*m"
-                    $line
-                    if ($line -match 'Total: (\d+), Errors: (\d+), Failed: (\d+), Skipped: (\d+)(?:, Not Run: (\d+))?') {
-                        $count, $errors, $failed, $skipped, $onDemand = [int[]] $Matches[1..5]
-                    }
+    )
+    Complete-Test (Invoke-OnLab -Local ($core, $cmdlets | ForEach-Object { New-XunitJob $_ $_ $short }) -OnHosts $onHosts)
+}
 
-                    # xUnit's and Pester's mark of a failed test; what belongs to it is indented below it.
-                    $indent = $line.Length - $line.TrimStart().Length
-                    $margin = if ($line -match '\[FAIL\]$|^ *\[-\] ') { $indent } elseif ($indent -gt $margin) { $margin } else { $none }
-                    if ($margin -ne $none) { $faults += $line }
-                    if ($line -match '^ *([\w.+]+)(\(.*)? \[FAIL\]$') { $methods += $Matches[1] }
-                }
-                if ($errors + $failed -eq 0 -and ($LASTEXITCODE -ne 0 -or $count -eq 0)) {
-                    # It died before its summary, or after it.
-                    $faults += "$part ended with exit code $LASTEXITCODE after $count tests."
-                    $errors = 1
-                }
-                [pscustomobject] @{
-                    Passed = $count - $failed - $skipped - $onDemand; Failed = $failed + $errors; Skipped = $skipped; Faults = $faults
-                    OnDemand = $onDemand; ByPester = if ($part -contains '-Pester') { $count } else { 0 }
-                    Again = if ($errors -eq 0 -and $methods) {
-                        @{ Prefix = $lane.Prefix; Parts = , ($part + ($methods | Select-Object -Unique | ForEach-Object { '-method', $_ })) }
-                    }
-                }
-            }
-        }
-        $counts = @()
-        $lanes | ForEach-Object -Parallel $run | ForEach-Object { if ($_ -is [string]) { $_ } else { $counts += $_ } }
-
-        # Two full lanes leave a test no time that it can count on. A few that failed are run again, alone; what then passes is told below.
-        foreach ($failure in $counts | Where-Object { $_.Again -and $_.Failed -le 5 }) {
-            $again = $null
-            $failure.Again | ForEach-Object -Parallel $run | ForEach-Object { if ($_ -is [string]) { $_ } else { $again = $_ } }
-            if ($again.Failed -eq 0) {
-                $failure.Passed += $failure.Failed
-                $failure.Failed = 0
-                $failure.Faults = @('These failed beside the other tests and passed alone:') + $failure.Faults
-            }
-        }
-    }
-    finally {
-        foreach ($lane in $lanes | Where-Object Prefix) {
-            $prefix = $lane.Prefix
-            Invoke-Program @prefix down
-        }
-    }
-    # The comparison with real kubeadm, version by artefact, as the tests found it.
-    $parity = "$root/tests/EtcdHa.Core.Tests/bin/$Configuration/net10.0/parity.txt"
-    if (Test-Path $parity) { ''; Get-Content $parity }
-    $passed, $failed, $skipped, $byPester, $onDemand = ($counts | Measure-Object Passed, Failed, Skipped, ByPester, OnDemand -Sum).Sum
-    # Once more, where whoever looks at the end finds it.
-    ''
-    $counts.Faults
-    "Pester ran $byPester of these. $onDemand long ones run on demand only: see tests/Lab/README.md."
-    "$passed passed, $failed failed, $skipped skipped"
-    if ($failed -gt 0) { exit 1 }
+function Invoke-Soak {
+    Initialize-Test
+    Complete-Test (Invoke-OnLab -OnHosts (New-SoakJob (Find-SoakTest) -LabJobCount 24))
 }
 
 # Compiles what a first command spends its time on ahead of time, for this kind of machine. Others use the assemblies beside it.
@@ -219,17 +280,30 @@ function Invoke-Package {
 
 function Invoke-Lab {
     if (-not (Test-LabPossible)) { throw 'The lab makes hosts of its own: it needs Linux and root. For your own hosts see README.md, "Your own three hosts".' }
-    Invoke-Build
-    Invoke-Program $lab up
+    Invoke-Build src/EtcdHa @('-c', $Configuration, '-p:RunAnalyzers=false')
+    'Starting three hosts. The first run also downloads and builds their disks.'
+    $null = & $lab status 2>&1
+    $kubelet = if ($LASTEXITCODE -ne 0) {
+        # No lab is up, so the kubelet can be chosen.
+        $reason = Install-LabKubernetes
+        if ($reason) { Write-Host "Using the stand-in kubelet, because real Kubernetes is not available: $reason" }
+        '--kubelet', ($reason ? 'stand-in' : 'real')
+    }
+    Invoke-Quietly $lab up @kubelet
     # A cluster is bootstrapped once, so new hosts need a new staging folder.
     $hasData = 'infra0', 'infra1', 'infra2' | Where-Object { & $lab ssh $_ sudo test -d /var/lib/etcd/member; $LASTEXITCODE -eq 0 }
     if (-not $hasData -and (Test-Path "$root/output/lab-staging")) { Remove-Item "$root/output/lab-staging" -Recurse -Force }
-    Invoke-Program $lab pwsh -NoProfile -Command "& '$root/examples/Build-EtcdCluster.ps1' `$env:ETCDHA_LAB_TOPOLOGY '$root/output/lab-staging'"
+    Invoke-Program $lab pwsh -NoProfile -Command @"
+        if ([Console]::IsOutputRedirected) { `$PSStyle.OutputRendering = 'PlainText' }
+        & '$root/examples/Build-EtcdCluster.ps1' `$env:ETCDHA_LAB_TOPOLOGY '$root/output/lab-staging'
+"@
     @'
-
-Look around:  tests/Lab/lab pwsh -Command 'Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY | Test-EtcdClusterHealth -StagingPath output/lab-staging'
-              tests/Lab/lab ssh infra0
-Take it down: tests/Lab/lab down
+The hosts are still running.
+  Log in to one:     tests/Lab/lab ssh infra0
+  Use the module:    tests/Lab/lab pwsh
+                     $topology = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
+                     $topology | Get-EtcdMember -StagingPath output/lab-staging
+  Remove the hosts:  tests/Lab/lab down
 '@
 }
 
@@ -250,7 +324,9 @@ function Invoke-Benchmark {
 
 switch ($Task) {
     'Build' { Invoke-Build }
+    'Unit' { Invoke-Unit }
     'Test' { Invoke-Test }
+    'Soak' { Invoke-Soak }
     'Package' { Invoke-Package }
     'Format' { Invoke-Program dotnet format "$root/EtcdHa.sln" --verify-no-changes }
     'Lab' { Invoke-Lab }

@@ -6,7 +6,7 @@ The documented procedure for a highly available etcd cluster, from a topology fi
 .DESCRIPTION
 Runs "Set up a High Availability etcd cluster with kubeadm" step by step: kubelet as service manager, kubeadm configurations,
 certificate authority and certificates, copy, check, static pods, health. It can be run again: what is already right stays untouched.
-Shows each step's result and returns the health of every endpoint.
+Prints one line for each step and returns the health of every endpoint.
 
 .PARAMETER TopologyPath
 The topology file; New-EtcdTopology | Export-EtcdTopology writes one.
@@ -33,25 +33,33 @@ param(
 $ErrorActionPreference = 'Stop'
 $topology = Import-EtcdTopology -Path $TopologyPath
 
-# 1. The kubelet of every host becomes the service manager of etcd.
-$topology | Install-EtcdKubeletService | Out-Host
+# Prints what a step did, such as "Created (3)".
+function Write-Step([string] $Name, [object[]] $Result) {
+    $counts = $Result | Group-Object Status | ForEach-Object { "$($_.Name) ($($_.Count))" }
+    Write-Host ('{0,-56} {1}' -f $Name, ($counts -join ', '))
+}
 
-# 2. One kubeadm configuration a member; one CA; four certificates a member, each member's in its own folder.
+$kubelets = $topology | Install-EtcdKubeletService
+Write-Step "1. Configure kubelet $($kubelets[0].KubeletVersion) to run etcd" $kubelets
+
 $configs = $topology | New-EtcdKubeadmConfig -StagingPath $StagingPath
-$configs | Out-Host
-$configs | New-EtcdCertificateAuthority | Out-Host
-$certificates = $configs | New-EtcdCertificateSet
-$certificates | Out-Host
+Write-Step "2. Write the kubeadm configurations ($($configs[0].ApiVersion))" $configs
 
-# 3. To the hosts, and checked there: the documented lists of files, file by file.
-$certificates | Copy-EtcdMemberFiles | Out-Host
+Write-Step '3. Create the CA' ($configs | New-EtcdCertificateAuthority)
+
+$certificates = $configs | New-EtcdCertificateSet
+Write-Step '4. Create four certificates for each member' $certificates
+
+$files = $certificates | Copy-EtcdMemberFiles
 $wrong = $certificates | Test-EtcdMemberFiles | Where-Object { -not $_.Passed }
 if ($wrong) {
     $wrong | Out-Host
-    throw 'The files on the hosts are not what they should be; see the rows above.'
+    throw 'The files on the hosts failed verification; see the rows above.'
 }
+Write-Step '5. Copy the files to the hosts and verify them' $files
 
-# 4. The manifests, and the cluster's health.
 $pods = $certificates | Install-EtcdStaticPod
-$pods | Out-Host
+Write-Step '6. Install the static pod manifests' $pods
+
+Write-Host '7. Wait until the cluster is healthy'
 $pods | Test-EtcdClusterHealth -Wait -TimeoutSec $TimeoutSec
