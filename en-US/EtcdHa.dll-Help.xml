@@ -19362,7 +19362,8 @@
     <maml:description>
       <maml:para>The last way, as it loses what was written after the snapshot. It is refused while the cluster serves, while enough members have their data to serve again once started, and while a host that is not named with -LostMember cannot be reached: what is still alive must never meet what is restored. Get-EtcdRecoveryOption shows the ways, best first.</maml:para>
       <maml:para>The snapshot is proven before anything is touched. Every host gets its new data beside the old, made by etcd's own restore of the member's image; only when all have it, what is left of the old cluster is ended, the old data moved aside on every host, and all members are started together with a token of their own. At the end the cluster lists just them, all have the same data, no alarm is on, and each takes a write. The data of -FromMember is checked on this machine once its etcd has ended, and takes room in the staging folder meanwhile.</maml:para>
-      <maml:para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only grow, also when a snapshot is restored a second time. Afterwards the API servers, controller managers, schedulers and the kubelets of all nodes must be restarted: they remember what is no more.</maml:para>
+      <maml:para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only grow, also when a snapshot is restored a second time.</maml:para>
+      <maml:para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</maml:para>
       <maml:para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</maml:para>
     </maml:description>
     <command:syntax>
@@ -19494,7 +19495,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the restored cluster has to become healthy.</maml:para>
+            <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -19679,7 +19680,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the restored cluster has to become healthy.</maml:para>
+            <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -19884,7 +19885,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the restored cluster has to become healthy.</maml:para>
+          <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -26509,8 +26510,9 @@
       <maml:para>In three passes. Trust: a new CA is made, and every member trusts both, which takes a restart of each, one at a time, the leader last. Leaves: the new CA signs, and all certificates of the members are renewed without a restart. Drop: every member trusts the new CA alone, after another restart, and the old CA's key is deleted. A pass begins when every member was dialled as a client of each CA and did what it should.</maml:para>
       <maml:para>How far a rotation is stands in the staging folder: interrupted or failed, the same command goes on with it, from any workstation that has the folder. Until the last pass has come to its end -Undo leads back to the old CA. In a cluster that is not right none is begun. First a verified snapshot is saved in the staging folder; it holds every secret of the cluster. At the end all members must have the same data.</maml:para>
       <maml:para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
-      <maml:para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members together; API servers must be restarted afterwards.</maml:para>
-      <maml:para>API servers on the topology's control plane hosts get what they need in each pass. They read the CA only at start: before the second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
+      <maml:para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members together, and then of the API servers.</maml:para>
+      <maml:para>API servers on the topology's control plane hosts get their files in each pass. An API server reads the CA only at start, so the second pass begins by restarting them, one at a time: it sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml and waits until the new process answers /readyz. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. You must restart an API server that is not a static pod yourself; the rotation stops for that. An API server keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</maml:para>
+      <maml:para>Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -26662,7 +26664,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same time to restart.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -26806,7 +26808,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same time to restart.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -26987,7 +26989,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same time to restart.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -27056,7 +27058,7 @@
         <maml:title>---------- Example 2: Pass by pass ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificateAuthority -Pass Trust</dev:code>
         <dev:remarks>
-          <maml:para>Then the API servers are restarted, other clients are given the staging folder's pki/etcd/ca.crt, and the command is run again without -Pass.</maml:para>
+          <maml:para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Pass.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27801,6 +27803,7 @@
     </command:details>
     <maml:description>
       <maml:para>One host after the other, those first whose API server is not ready. First every member is asked from there, as the API server's client; only when all answer, its client files are placed where they are missing or not right, and --etcd-servers in /etc/kubernetes/manifests/kube-apiserver.yaml names the members. Nothing else in the manifest changes, and the old one stays in /etc/kubernetes. The kubelet restarts the API server, which must answer at /readyz before the next host follows. Where it does not, the old manifest is put back and no other host is touched.</maml:para>
+      <maml:para>The last ready API server is not restarted while the others are down. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. -Restart restarts an API server whose endpoints do not change by setting the annotation kubectl.kubernetes.io/restartedAt in its manifest.</maml:para>
       <maml:para>kubeadm's own record, the ConfigMap kubeadm-config, gets the endpoints last, through kubectl on one of the hosts. Where that cannot be done it stays as it was, and a warning says what to write there.</maml:para>
       <maml:para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</maml:para>
       <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
@@ -27908,6 +27911,17 @@
           <maml:name>Force</maml:name>
           <maml:description>
             <maml:para>Also changes an API server that uses none of the members so far.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Restart</maml:name>
+          <maml:description>
+            <maml:para>Also restarts API servers that use the members already, for example after a restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -28040,6 +28054,18 @@
         <maml:name>Force</maml:name>
         <maml:description>
           <maml:para>Also changes an API server that uses none of the members so far.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Restart</maml:name>
+        <maml:description>
+          <maml:para>Also restarts API servers that use the members already, for example after a restore.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>

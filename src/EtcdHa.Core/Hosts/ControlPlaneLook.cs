@@ -42,6 +42,10 @@ internal static class ControlPlaneLook
         ]);
     }
 
+    /// <summary>Whether the manifest in the result of <see cref="OfApiServerAsync"/> names at least one member.</summary>
+    public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
+        r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
+
     /// <summary>What kubeadm's configuration names.</summary>
     /// <param name="source">What it is called in errors.</param>
     /// <exception cref="EtcdTopologyException">As <see cref="FoundExternalEtcd.Read"/>.</exception>

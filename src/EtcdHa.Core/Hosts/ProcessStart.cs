@@ -9,13 +9,14 @@ internal static class ProcessStart
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // As HostLook tells it of a unit's process: rounded up.
+    // As HostLook tells it of a unit's process: rounded up. A process in another network namespace belongs to a tenant's pod.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)
             for process in /proc/[0-9]*; do
                 { read -r comm < "$process/comm"; } 2>/dev/null || continue
                 [ "$comm" = "$1" ] || continue
+                [ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
                 stat=$(cat "$process/stat" 2>/dev/null) || continue
                 set -- "$1" ${stat##*) }
                 [ "$2" = Z ] || printf 'started|%s\n' "$((boot + ${21} / 100 + 1))"

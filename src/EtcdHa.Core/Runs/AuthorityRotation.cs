@@ -36,6 +36,17 @@ internal sealed class AuthorityRotation(
     /// <summary>Saves the data of a cluster that serves, before its rotation begins; null: nobody does.</summary>
     public Func<CancellationToken, Task>? Save { get; init; }
 
+    /// <summary>The API servers on the control plane hosts.</summary>
+    public RotationApiServers ApiServers { get; init; } = new([], TimeSpan.Zero, events, clock);
+
+    // An API server must know a CA before that CA signs. On the way back, all API servers trust the old CA unless it was dropped.
+    private bool IsApiServerRestartPending
+        => _rotation.Begun is null or EtcdAuthorityPass.Trust && (!settings.IsBack || _rotation.WasOldDropped);
+
+    /// <summary>Whether these passes restart the API servers. Call <see cref="IsOverAsync"/> first.</summary>
+    public bool RestartsApiServers(IEnumerable<EtcdAuthorityPass> passes)
+        => _isOver || (passes.Contains(EtcdAuthorityPass.Leaves) && IsApiServerRestartPending);
+
     /// <summary>Takes passes, in order. A member that fails is told of and ends them; the next run goes on there.</summary>
     /// <returns>True when none failed.</returns>
     /// <exception cref="EtcdClusterException"><c>AuthorityNotProven</c>, <c>ClientsUnknown</c>: the next pass would cut somebody off, and
@@ -119,6 +130,7 @@ internal sealed class AuthorityRotation(
         ("Restarting all members together", token => TrustAsync(EtcdAuthorityPass.Drop, token)),
         ("Waiting for the members", RequireGreenAsync),
         ("Bringing the new CA to the control plane", BringToClientsAsync),
+        ("Restarting the API servers", token => ApiServers.RestartAsync(_files.OfApiServer, token)),
         ("Comparing the members' data", CompareDataAsync),
         ("Deleting the old CA's key", ForgetAsync),
     ];
@@ -137,7 +149,7 @@ internal sealed class AuthorityRotation(
             ("Looking for clients that nobody named", token => RequireKnownClientsAsync(pass, token)),
             ("Dialling every member as a client of each CA", RequireTrustAsync),
             ("Bringing both CAs to the control plane", BringTrustAsync),
-            ("Looking when the API servers started", RequireStartedAsync),
+            ("Restarting the API servers", RestartApiServersAsync),
             ("Keeping the old CA's key for the way back", KeepOldKeyAsync),
             ("Signing with the new CA", SignAsync),
             ("Renewing the members' certificates", RenewAsync),
@@ -150,6 +162,7 @@ internal sealed class AuthorityRotation(
             ("Renewing the API servers' client", BringToClientsAsync),
             ("Letting the members trust the new CA alone", token => TrustAsync(pass, token)),
             ("Bringing the new CA to the control plane", BringToClientsAsync),
+            ("Checking the API servers", token => ApiServers.RestartUnreadyAsync(_files.OfApiServer, token)),
             ("Comparing the members' data", CompareDataAsync),
             ("Deleting the old CA's key", ForgetAsync),
         ],
@@ -331,26 +344,8 @@ internal sealed class AuthorityRotation(
         }
     }
 
-    // Else it would turn away from members that serve certificates of the CA that comes. The old one all trust until it is dropped.
-    private async Task RequireStartedAsync(CancellationToken cancellationToken)
-    {
-        if (_rotation.Begun != EtcdAuthorityPass.Trust || (settings.IsBack && !_rotation.WasOldDropped))
-        {
-            return;
-        }
-
-        HostQuery<bool> isOlder = ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, _files.OfApiServer);
-        foreach (HostSession session in clients.Select(c => c.Session))
-        {
-            if (await session.AskAsync(isOlder, cancellationToken))
-            {
-                throw new EtcdHostException("ApiServerNotRestarted", session.HostName, _files.OfApiServer)
-                {
-                    Subject = session.HostName,
-                };
-            }
-        }
-    }
+    private Task RestartApiServersAsync(CancellationToken cancellationToken)
+        => IsApiServerRestartPending ? ApiServers.RestartAsync(_files.OfApiServer, cancellationToken) : Task.CompletedTask;
 
     // The API server's client certificate comes with the CA; every member is asked from there.
     private async Task BringToClientsAsync(CancellationToken cancellationToken)

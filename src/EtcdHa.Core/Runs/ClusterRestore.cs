@@ -40,6 +40,10 @@ internal sealed class ClusterRestore(
     /// the start.</summary>
     public Action<EtcdTopology> Staged { get; init; } = _ => { };
 
+    /// <summary>Called when the restored cluster has been verified. The hosts still record the restore, so a run that is interrupted
+    /// during the call can be resumed.</summary>
+    public Func<CancellationToken, Task> Verified { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>The file that all members' data is made of, on each host.</summary>
     private string KeptPath => UnixPath.Join(RestoreMark.Folder(_wanted), "snapshot.db");
 
@@ -380,6 +384,8 @@ internal sealed class ClusterRestore(
         {
             await health.CallAsync(_wanted, member, DataCare.Write, cancellationToken);
         }
+
+        await Verified(cancellationToken);
 
         // A run that was interrupted may have cleaned up on some hosts.
         DataPosition? restored = source.Content is { } content

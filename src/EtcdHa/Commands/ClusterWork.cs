@@ -319,10 +319,23 @@ internal sealed class ClusterWork(
         EtcdSshTarget host, RunIdentity identity, TimeSpan time, CancellationToken cancellationToken)
     {
         ClientRenewal client = await ClientRenewalAsync(topology, host, identity, cancellationToken);
-        return new(
-            topology, stagingPath, client, token => connector.ConnectAsync(targets.Resolve(host, topology), token), time,
-            new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
+        var log = new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning);
+        return new(topology, stagingPath, client, ApiServerOn(host, client.Session, time), log);
     }
+
+    /// <summary>The API server of a control plane host that is connected already.</summary>
+    /// <param name="timeout">The time that the API server has to become ready.</param>
+    public ApiServerHost ApiServerOn(EtcdSshTarget host, HostSession session, TimeSpan timeout) => new(
+        session, token => connector.ConnectAsync(targets.Resolve(host, topology), token), timeout,
+        new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
+
+    /// <summary>Restarts the API servers after a restore.</summary>
+    /// <param name="recorded">The topology with the control plane hosts that are recorded now.</param>
+    public RestoreApiServers RestoreApiServers(EtcdTopology recorded, HostRun run, TimeSpan timeout) => new(
+        recorded,
+        async (host, token) =>
+            ApiServerOn(host, await HostSession.OpenAsync(connector, targets.Resolve(host, topology), run, token), timeout),
+        timeout, Events, TimeProvider.System);
 
     private HealthProbe AnyWay() => new(new EtcdHealthClient(), connector, targets, directFirst: !topology.ThroughSsh);
 

@@ -4,6 +4,7 @@ using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
+using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -19,8 +20,10 @@ namespace EtcdHa.Commands;
 /// and each takes a write. The data of -FromMember is checked on this machine once its etcd has ended, and takes room in the staging folder
 /// meanwhile.</para>
 /// <para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only
-/// grow, also when a snapshot is restored a second time. Afterwards the API servers, controller managers, schedulers and the kubelets of
-/// all nodes must be restarted: they remember what is no more.</para>
+/// grow, also when a snapshot is restored a second time.</para>
+/// <para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane
+/// hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers
+/// that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</para>
 /// <para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</para>
 /// </remarks>
 /// <example>
@@ -72,7 +75,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
     [Parameter]
     public SwitchParameter AllowOldRevision { get; set; }
 
-    /// <summary>Seconds the restored cluster has to become healthy.</summary>
+    /// <summary>Seconds the restored cluster has to become healthy, and each API server has to restart.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 
@@ -118,27 +121,47 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
             Topology = RecordedSettings.Apply(
                 StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)), cluster.StagingPath),
         };
+        await using RestoreApiServers apiServers = cluster.RestoreApiServers(request.Topology, hostRun, time);
         var restore = new ClusterRestore(
             request, source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
             TimeProvider.System)
         {
             Staged = wanted => cluster.FollowFile(wanted, wanted.Members[0]),
+            Verified = apiServers.RestartAsync,
         };
-        if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), await restore.LookAsync(cancellationToken)))
+        string effect = await restore.LookAsync(cancellationToken);
+        await apiServers.InspectAsync(cancellationToken);
+        if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect + apiServers.Effect))
         {
             return;
         }
 
-        if (await restore.RunAsync(AllowOldRevision, cancellationToken) is not { } restored)
+        try
         {
-            hostRun.HasFailed = true;
-            return;
+            if (await restore.RunAsync(AllowOldRevision, cancellationToken) is not { } restored)
+            {
+                hostRun.HasFailed = true;
+                return;
+            }
+
+            cluster.Pipeline.WriteObject(restored);
+        }
+        catch (EtcdClusterException e) when (e.ErrorId == "RestoreAlreadyFinished")
+        {
+            Report(cluster, apiServers);
+            throw;
         }
 
-        cluster.Pipeline.WriteWarning(
-            "Restart the API servers, controller managers and schedulers now, then the kubelets of all nodes: "
-            + "they remember what is no more.");
-        cluster.Pipeline.WriteObject(restored);
+        Report(cluster, apiServers);
+    }
+
+    private static void Report(ClusterWork cluster, RestoreApiServers apiServers)
+    {
+        cluster.Pipeline.WriteWarning(apiServers.Advice);
+        if (apiServers.Failure is { } failure)
+        {
+            cluster.Pipeline.WriteError(ErrorRecords.From(failure, cluster.Topology));
+        }
     }
 
     private RestoreSource OfSurvivor(EtcdTopology topology)

@@ -22,9 +22,13 @@ namespace EtcdHa.Commands;
 /// <para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the
 /// second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</para>
 /// <para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members
-/// together; API servers must be restarted afterwards.</para>
-/// <para>API servers on the topology's control plane hosts get what they need in each pass. They read the CA only at start: before the
-/// second pass each must be restarted, which is checked. Other clients must trust the new CA, too, before the second pass, and have a
+/// together, and then of the API servers.</para>
+/// <para>API servers on the topology's control plane hosts get their files in each pass. An API server reads the CA only at start, so the
+/// second pass begins by restarting them, one at a time: it sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml
+/// and waits until the new process answers /readyz. If there is only one API server, its restart is an outage of the Kubernetes API, and
+/// the confirmation says so. You must restart an API server that is not a static pod yourself; the rotation stops for that. An API server
+/// keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</para>
+/// <para>Other clients must trust the new CA, too, before the second pass, and have a
 /// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both
 /// passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for
 /// -Undo, too. If the topology lists no control plane hosts, a warning says so.</para>
@@ -37,8 +41,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Pass by pass</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority -Pass Trust</code>
-/// <para>Then the API servers are restarted, other clients are given the staging folder's pki/etcd/ca.crt, and the command is run again
-/// without -Pass.</para>
+/// <para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Pass.</para>
 /// </example>
 /// <example>
 /// <summary>Take it back</summary>
@@ -74,7 +77,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     [Parameter, ValidateNotNullOrEmpty]
     public IPAddress[] KnownClient { get; set; } = [];
 
-    /// <summary>Seconds the running cluster has to allow each restart, and to serve again after it.</summary>
+    /// <summary>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same
+    /// time to restart.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 
@@ -106,15 +110,18 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         }
 
         List<ClientRenewal> clients = [];
+        List<ApiServerHost> servers = [];
         try
         {
             foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
             {
                 clients.Add(await cluster.ClientRenewalAsync(cluster.Topology, host, ThisRun, cancellationToken));
                 await clients[^1].LookAsync(cancellationToken, mustBeOurs: true);
+                servers.Add(cluster.ApiServerOn(host, clients[^1].Session, TimeSpan.FromSeconds(HealthTimeoutSec)));
+                await servers[^1].InspectAsync(cancellationToken);
             }
 
-            await RotateAsync(cluster, passes, clients, begun, cancellationToken);
+            await RotateAsync(cluster, passes, clients, servers, begun, cancellationToken);
         }
         finally
         {
@@ -126,8 +133,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     }
 
     private async Task RotateAsync(
-        ClusterWork cluster, IReadOnlyList<EtcdAuthorityPass> passes, List<ClientRenewal> clients, EtcdAuthorityPass? begun,
-        CancellationToken cancellationToken)
+        ClusterWork cluster, IReadOnlyList<EtcdAuthorityPass> passes, List<ClientRenewal> clients, List<ApiServerHost> servers,
+        EtcdAuthorityPass? begun, CancellationToken cancellationToken)
     {
         EtcdTopology topology = cluster.Topology;
         var settings = new RotationSettings
@@ -147,12 +154,13 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
             cluster.Pipeline.WriteObject, TimeProvider.System)
         {
             Save = SkipSnapshot ? null : token => cluster.SaveFirstAsync(topology, [], token),
+            ApiServers = new(servers, time, cluster.Events, TimeProvider.System),
         };
         bool isOver = await rotation.IsOverAsync(cancellationToken);
         if (isOver)
         {
             cluster.Pipeline.WriteWarning($"The certificate authority of {topology} has ended, and the members let nobody in. They get a "
-                + "new one and restart together. Afterwards API servers and other clients need it, too, and must be restarted.");
+                + "new one and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
         }
         else if (await rotation.UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
         {
@@ -161,6 +169,12 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         }
 
         string effect = $"Replace the certificate authority ({(isOver ? "all members restart together" : string.Join(", ", passes))})";
+        if (rotation.RestartsApiServers(passes))
+        {
+            effect += rotation.ApiServers.Effect;
+            rotation.ApiServers.Warnings.ToList().ForEach(cluster.Pipeline.WriteWarning);
+        }
+
         if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect))
         {
             return;

@@ -15,6 +15,9 @@ namespace EtcdHa.Commands;
 /// /etc/kubernetes/manifests/kube-apiserver.yaml names the members. Nothing else in the manifest changes, and the old one stays in
 /// /etc/kubernetes. The kubelet restarts the API server, which must answer at /readyz before the next host follows. Where it does not, the
 /// old manifest is put back and no other host is touched.</para>
+/// <para>The last ready API server is not restarted while the others are down. If there is only one API server, its restart is an outage of
+/// the Kubernetes API, and the confirmation says so. -Restart restarts an API server whose endpoints do not change by setting the
+/// annotation kubectl.kubernetes.io/restartedAt in its manifest.</para>
 /// <para>kubeadm's own record, the ConfigMap kubeadm-config, gets the endpoints last, through kubectl on one of the hosts. Where that
 /// cannot be done it stays as it was, and a warning says what to write there.</para>
 /// <para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</para>
@@ -48,6 +51,10 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
     [Parameter]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>Also restarts API servers that use the members already, for example after a restore.</summary>
+    [Parameter]
+    public SwitchParameter Restart { get; set; }
+
     private protected override string Activity => "Updating the control plane";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureClients, members);
@@ -56,21 +63,25 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
+        TimeSpan timeout = TimeSpan.FromSeconds(TimeoutSec);
         List<ApiServerUpdate> servers = [];
         try
         {
             foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
             {
-                servers.Add(await cluster.ApiServerUpdateAsync(host, ThisRun, TimeSpan.FromSeconds(TimeoutSec), cancellationToken));
+                servers.Add(await cluster.ApiServerUpdateAsync(host, ThisRun, timeout, cancellationToken));
+                servers[^1].AlwaysRestarts = Restart;
                 await servers[^1].LookAsync(Force, cancellationToken);
             }
 
             string endpoints = string.Join(", ", cluster.Topology.ClientUrls());
+            var rollout = new ApiServerRollout(servers, timeout, TimeProvider.System);
             List<ApiServerUpdate> chosen = [];
             foreach (ApiServerUpdate server in servers)
             {
-                string effect = server.IsDue
-                    ? $"Let its API server use {endpoints}, and restart it" : "See that its API server reaches etcd; it names the members";
+                string effect = server.IsDue ? $"Let its API server use {endpoints}, and restart it{rollout.OutageNotice}"
+                    : Restart ? $"Restart its API server{rollout.OutageNotice}"
+                    : "See that its API server reaches etcd; it names the members";
                 if (await cluster.Pipeline.ShouldProcessAsync(server.Session.HostName, effect))
                 {
                     chosen.Add(server);
@@ -91,13 +102,7 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
                 await server.Session.AcquireLockAsync(cancellationToken);
             }
 
-            // Those that are ready come last: until then they may be all that serves Kubernetes.
-            bool[] ready = await Task.WhenAll(chosen.Select(s => s.IsReadyAsync(cancellationToken)));
-            foreach ((ApiServerUpdate server, _) in chosen.Zip(ready).OrderBy(s => s.Second))
-            {
-                await UpdateAsync(cluster, server, cancellationToken);
-            }
-
+            await rollout.RunAsync(chosen, s => s.Restarts, s => UpdateAsync(cluster, s, cancellationToken), cancellationToken);
             if (withKubeadm || kubeadm?.IsDue != true)
             {
                 await UpdateAsync(cluster, kubeadm, cancellationToken);

@@ -17,18 +17,25 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
     [Soak]
     public async Task In_the_middle_of_a_rotation_everything_tells_the_truth_and_it_is_taken_back_without_a_failed_write()
     {
-        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
+        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[1], Hosts[2]);
         string before = Hosts[0].Sha256(Authority);
         string key = Hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.key");
-        using IDisposable server = Hosts[2].Plant(
-            "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in; rm -f /root/kube-apiserver");
+        using IDisposable first = ApiServer.Run(Hosts[1]);
+        using IDisposable second = ApiServer.Run(Hosts[2]);
+        string[] old = [ApiServer.ReadyProcess(Hosts[1]), ApiServer.ReadyProcess(Hosts[2])];
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Pass Trust", Patience).Count);
-        ScriptResult refused = Run(Update, Patience);
-        Assert.StartsWith("ApiServerNotRestarted,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Hosts[2].Root("sleep 2; systemctl stop api-stand-in; systemd-run --unit=api-stand-in /root/kube-apiserver 3600");
+
+        // The first API server does not come back, so the second one is left running. The next run finishes the restarts.
+        Hosts[1].Root($"echo {Hosts[1].Address} > /run/apiserver-refuses");
+        ScriptResult failed = Run(Update + " -Pass Leaves -HealthTimeoutSec 10", Patience);
+        Assert.StartsWith("ApiServerNotBack,", Assert.Single(failed.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Equal(old[1], ApiServer.ReadyProcess(Hosts[2]));
+        Hosts[1].Root("echo nothing > /run/apiserver-refuses");
         Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Pass Leaves", Patience).Count);
+        Assert.NotEqual(old[0], ApiServer.ReadyProcess(Hosts[1]));
+        Assert.NotEqual(old[1], ApiServer.ReadyProcess(Hosts[2]));
 
         // Both CAs are trusted, which is told; nothing else is to be done, and nothing would undo it.
         ScriptResult compared = Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors();
@@ -39,7 +46,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.BundleLeftover : EtcdCertificateState.Ok, row.State));
 
         // Neither way is a CA dropped that a client may use whom nobody named.
-        using (Faults.Client(Hosts[1], Hosts[0]))
+        using (Faults.Client(Hosts[0], Hosts[1]))
         {
             foreach (string last in new[] { " -Pass Drop", " -Undo" })
             {

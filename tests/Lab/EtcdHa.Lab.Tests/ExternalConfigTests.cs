@@ -19,7 +19,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     public void Fault58_An_API_server_is_told_of_the_members_there_are_or_gets_its_old_manifest_back()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
-        using IDisposable running = ApiServer.Run(Hosts[2], Image, Old);
+        using IDisposable running = ApiServer.Run(Hosts[2], Old);
         string manifest = Hosts[2].Root("cat " + ApiServer.Manifest);
 
         IReadOnlyList<EtcdExternalEndpoint> found = Test();
@@ -57,6 +57,10 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         string settled = Hosts[2].Fingerprint();
         Assert.All(Run<EtcdExternalConfigUpdate>(Update), u => Assert.Equal(EtcdChange.Unchanged, u.Status));
         Assert.Equal(settled, Hosts[2].Fingerprint());
+
+        string process = ApiServer.ReadyProcess(Hosts[2]);
+        Assert.Equal(EtcdChange.Restarted, Run<EtcdExternalConfigUpdate>(Update + " -Restart")[0].Steps[^1].Change);
+        Assert.NotEqual(process, ApiServer.ReadyProcess(Hosts[2]));
     }
 
     [LabFact]
@@ -72,8 +76,6 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("ApiServerManifestForeign", IdOf(Refusal(Update + " -Force")));
         Assert.Equal(before, Hosts[2].Fingerprint());
     }
-
-    private string Image => Hosts[2].Root("sed -n 's/^ *image: //p' /etc/kubernetes/manifests/etcd.yaml");
 
     private IReadOnlyList<EtcdExternalEndpoint> Test()
         => Run<EtcdExternalEndpoint>("$topology | Test-EtcdExternalConfig -StagingPath $staging");

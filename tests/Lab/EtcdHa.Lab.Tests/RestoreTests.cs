@@ -20,6 +20,11 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept survivor");
         long revision = Revision(topology);
+        IDisposable apiServer = ApiServer.Run(_hosts[0]);
+        string staleApiServer = ApiServer.ReadyProcess(_hosts[0]);
+
+        // Not disposed: the restore writes the staged topology, and the folder belongs to this test.
+        _ = StagedTopologyFile.WithControlPlane(_session.Get<string>("staging").Single(), _hosts[0]);
         Assert.Equal("EtcdStillServes", Refusal("-FromMember infra0"));
         Assert.Equal("ClusterNameWrong", Refusal("-FromMember infra0", "another"));
 
@@ -38,8 +43,11 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal([(EtcdRecoveryWay.RestoreFromMember, "infra0"), (EtcdRecoveryWay.None, "infra1"), (EtcdRecoveryWay.None, "infra2")], Ways());
         Assert.Equal("SurvivorWithoutData", Refusal("-FromMember infra1"));
         Assert.Empty(Restore("-FromMember infra0 -WhatIf").Output);
+        Assert.Contains("outage", _session.HostLines[^1], StringComparison.Ordinal);
         EtcdClusterRestore restored = Assert.Single(Restore("-FromMember infra0").As<EtcdClusterRestore>());
 
+        Assert.NotEqual(staleApiServer, ApiServer.ReadyProcess(_hosts[0]));
+        apiServer.Dispose();
         RequireWhole(restored);
         Assert.Equal((revision, revision), (restored.RestoredRevision, restored.NewestKnownRevision));
         Assert.True(restored is { RestoredIndex: > 0, RestoredTerm: > 0 });

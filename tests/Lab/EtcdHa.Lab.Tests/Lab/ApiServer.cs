@@ -41,8 +41,14 @@ internal static class ApiServer
     private const string ConfigMap =
         """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"kubeadm-config","namespace":"kube-system","resourceVersion":"7"},"data":{"ClusterConfiguration":"apiVersion: kubeadm.k8s.io/v1beta4\netcd:\n  external:\n    caFile: /etc/kubernetes/pki/etcd/ca.crt\n    endpoints:\n    - OLD\n    keyFile: /key\nkind: ClusterConfiguration\n"}}""";
 
+    /// <summary>Starts it on a member's host, with that member as its etcd.</summary>
+    public static IDisposable Run(LabHost host) => Run(host, $"https://{host.Address}:2379");
+
+    /// <summary>The ID of its process. Fails unless it is ready.</summary>
+    public static string ReadyProcess(LabHost host) => host.Root("curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver");
+
     /// <summary>Starts it with some <c>--etcd-servers</c> and waits until it lives; disposing takes everything away again.</summary>
-    public static IDisposable Run(LabHost host, string image, string servers) => host.Plant(
+    public static IDisposable Run(LabHost host, string servers) => host.Plant(
         $"""
         put() {"{"} cat > "$1"; chmod 755 "$1"; {"}"}
         put /usr/local/bin/kube-apiserver <<'END'
@@ -72,7 +78,7 @@ internal static class ApiServer
             - --etcd-certfile=/etc/kubernetes/pki/apiserver-etcd-client.crt
             - --etcd-keyfile=/etc/kubernetes/pki/apiserver-etcd-client.key
             - --etcd-servers={servers}
-            image: {image}
+            image: {host.Root("sed -n 's/^ *image: //p' /etc/kubernetes/manifests/etcd.yaml")}
             name: kube-apiserver
             volumeMounts:
             - mountPath: /host

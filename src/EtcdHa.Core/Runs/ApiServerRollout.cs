@@ -1,0 +1,60 @@
+namespace EtcdHa.Core.Runs;
+
+/// <summary>What a rollout needs to know about an API server.</summary>
+internal interface IApiServer
+{
+    string HostName { get; }
+
+    Task<bool> IsReadyAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>Works on the API servers of a control plane one at a time, so that one of them stays ready.</summary>
+/// <param name="servers">All API servers that could be inspected, including those that are not worked on.</param>
+/// <param name="timeout">How long to wait for another API server to become ready.</param>
+/// <param name="unreachable">The number of control plane hosts that could not be inspected. Their API servers count as not ready.</param>
+internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSpan timeout, TimeProvider clock, int unreachable = 0)
+{
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private bool IsSingle => servers.Count + unreachable == 1;
+
+    /// <summary>The sentence that a confirmation of a restart ends with; empty if there are several API servers.</summary>
+    public string OutageNotice => IsSingle
+        ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
+
+    /// <summary>Begins with the API servers that are not ready, and stops at the first failure.</summary>
+    /// <param name="restarts">Whether <paramref name="apply"/> restarts an API server.</param>
+    /// <param name="apply">Changes an API server. Throws unless the API server is ready afterwards.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>.</exception>
+    public async Task RunAsync<T>(
+        IReadOnlyList<T> chosen, Func<T, bool> restarts, Func<T, Task> apply, CancellationToken cancellationToken)
+        where T : IApiServer
+    {
+        bool[] ready = await Task.WhenAll(chosen.Select(server => server.IsReadyAsync(cancellationToken)));
+        foreach ((T server, _) in chosen.Zip(ready).OrderBy(pair => pair.Second))
+        {
+            if (restarts(server) && !IsSingle)
+            {
+                await WaitUntilNotLastAsync(server, cancellationToken);
+            }
+
+            await apply(server);
+        }
+    }
+
+    private async Task WaitUntilNotLastAsync(IApiServer server, CancellationToken cancellationToken)
+    {
+        IApiServer[] others = [.. servers.Where(other => other.HostName != server.HostName)];
+        long start = clock.GetTimestamp();
+        while (!(await Task.WhenAll(others.Select(other => other.IsReadyAsync(cancellationToken)))).Contains(true)
+            && await server.IsReadyAsync(cancellationToken))
+        {
+            if (others.Length == 0 || clock.GetElapsedTime(start) >= timeout)
+            {
+                throw new EtcdHostException("ApiServerLastReady", server.HostName) { Subject = server.HostName };
+            }
+
+            await Task.Delay(Pause, clock, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using EtcdHa.Core.Hosts;
+
+namespace EtcdHa.Core.Runs;
+
+/// <summary>The API servers during a CA rotation. An API server reads the etcd CA file only when it starts.</summary>
+/// <param name="hosts">The control plane hosts, inspected.</param>
+internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, TimeSpan timeout, RunEvents events, TimeProvider clock)
+{
+    private const int ReadinessAttempts = 10;
+
+    private ApiServerHost[] Restartable => [.. hosts.Where(host => host.RestartObstacle is null)];
+
+    private ApiServerRollout Rollout => new([.. hosts.Where(host => host.Exists)], timeout, clock);
+
+    /// <summary>Warnings about API servers that the operator has to restart.</summary>
+    public IEnumerable<string> Warnings => hosts.Where(host => host.Found.Processes.Count > 0 && host.RestartObstacle is not null)
+        .Select(host => $"{host.HostName}: the API server cannot be restarted automatically, because {host.RestartObstacle}. "
+            + "The rotation will stop when you need to restart it.");
+
+    /// <summary>The end of the confirmation of a run that restarts the API servers.</summary>
+    public string Effect => Restartable.Length == 0 ? ""
+        : $"; restart the API server on {string.Join(", then ", Restartable.Select(host => host.HostName))}{Rollout.OutageNotice}";
+
+    /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
+    /// API server that an interrupted run has restarted is only verified.</summary>
+    /// <exception cref="EtcdHostException">Those of <see cref="ApiServerHost.RestartAsync"/>, and <c>ApiServerLastReady</c>.</exception>
+    public async Task RestartAsync(string caFile, CancellationToken cancellationToken)
+    {
+        HashSet<ApiServerHost> due = [];
+        foreach (ApiServerHost host in hosts)
+        {
+            await host.InspectAsync(cancellationToken);
+            if (await IsStaleAsync(host, caFile, cancellationToken))
+            {
+                host.RequireRestartable();
+                due.Add(host);
+            }
+        }
+
+        await Rollout.RunAsync(Restartable, IsDue, ApplyAsync, cancellationToken);
+
+        bool IsDue(ApiServerHost host) => due.Contains(host) || host.Found.Processes.Count == 0;
+
+        Task ApplyAsync(ApiServerHost host)
+            => IsDue(host) ? RestartAsync(host, cancellationToken) : host.RequireReadyAsync([], cancellationToken);
+    }
+
+    /// <summary>Restarts only API servers that started before the CA file changed and stay unready. A run that was interrupted while it
+    /// replaced an expired CA leaves them in that state.</summary>
+    public async Task RestartUnreadyAsync(string caFile, CancellationToken cancellationToken)
+    {
+        foreach (ApiServerHost host in Restartable)
+        {
+            if (await IsStaleAsync(host, caFile, cancellationToken) && await StaysUnreadyAsync(host, cancellationToken))
+            {
+                await RestartAsync(host, cancellationToken);
+            }
+        }
+    }
+
+    private static Task<bool> IsStaleAsync(ApiServerHost host, string caFile, CancellationToken cancellationToken)
+        => host.Session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, caFile), cancellationToken);
+
+    // A healthy API server can be unready for a moment after an etcd member has restarted.
+    private async Task<bool> StaysUnreadyAsync(ApiServerHost host, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < ReadinessAttempts; attempt++)
+        {
+            if (await host.IsReadyAsync(cancellationToken))
+            {
+                return false;
+            }
+
+            await Task.Delay(ApiServerRollout.Pause, clock, cancellationToken);
+        }
+
+        return true;
+    }
+
+    private Task<EtcdStepResult[]> RestartAsync(ApiServerHost host, CancellationToken cancellationToken)
+    {
+        events.Progress(null, $"Restarting the API server on {host.HostName}");
+        return host.RestartAsync(cancellationToken);
+    }
+}

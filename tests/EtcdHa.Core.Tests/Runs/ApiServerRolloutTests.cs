@@ -1,0 +1,77 @@
+using EtcdHa.Core.Runs;
+
+namespace EtcdHa.Core.Tests.Runs;
+
+public sealed class ApiServerRolloutTests
+{
+    // A server is "name" when it is ready and "name-" when it is not. "name!" does not come back, and "name=" needs no restart.
+    [Theory]
+    [InlineData("a b c", 0, "a b c", null)]
+    [InlineData("a b- c", 0, "b a c", null)]
+    [InlineData("a- b-", 0, "a b", null)]
+    [InlineData("a", 0, "a", null)]
+    [InlineData("a b! c", 0, "a b", "ApiServerNotBack")]
+    [InlineData("a b-=! c", 0, "", "ApiServerNotBack")]
+    [InlineData("a b", 1, "a b", null)]
+    [InlineData("a-", 1, "a", null)]
+    [InlineData("a=", 1, "", null)]
+    [InlineData("a", 1, "", "ApiServerLastReady")]
+    public async Task Servers_restart_one_at_a_time_and_the_last_ready_one_stays_up(string given, int unreachable, string restarted, string? errorId)
+    {
+        FakeServer[] servers = [.. given.Split(' ').Select(text => new FakeServer(text))];
+
+        Assert.Equal((restarted, errorId), await RunAsync(new(servers, TimeSpan.Zero, TimeProvider.System, unreachable), servers));
+    }
+
+    [Theory]
+    [InlineData("b", "a", null)]
+    [InlineData("b-", "", "ApiServerLastReady")]
+    public async Task A_server_that_was_not_chosen_counts_only_if_it_is_ready(string other, string restarted, string? errorId)
+    {
+        FakeServer chosen = new("a");
+
+        Assert.Equal((restarted, errorId), await RunAsync(new([chosen, new FakeServer(other)], TimeSpan.Zero, TimeProvider.System), [chosen]));
+    }
+
+    [Theory]
+    [InlineData(1, 0, true)]
+    [InlineData(2, 0, false)]
+    [InlineData(1, 1, false)]
+    public void Only_a_single_server_has_an_outage_notice(int reachable, int unreachable, bool hasNotice)
+    {
+        FakeServer[] servers = [.. Enumerable.Range(0, reachable).Select(i => new FakeServer($"{i}"))];
+
+        Assert.Equal(hasNotice, new ApiServerRollout(servers, TimeSpan.Zero, TimeProvider.System, unreachable).OutageNotice.Length > 0);
+    }
+
+    private static async Task<(string Restarted, string? ErrorId)> RunAsync(ApiServerRollout rollout, FakeServer[] chosen)
+    {
+        List<string> restarted = [];
+        Exception? error = await Record.ExceptionAsync(() => rollout.RunAsync(chosen, s => s.NeedsRestart, Apply, TestContext.Current.CancellationToken));
+        return (string.Join(' ', restarted), error is null ? null : Assert.IsType<EtcdHostException>(error).ErrorId);
+
+        Task Apply(FakeServer server)
+        {
+            if (server.NeedsRestart)
+            {
+                restarted.Add(server.HostName);
+            }
+
+            server.IsReady = server.ComesBack;
+            return server.IsReady ? Task.CompletedTask : throw new EtcdHostException("ApiServerNotBack", server.HostName, 0, "");
+        }
+    }
+
+    private sealed class FakeServer(string text) : IApiServer
+    {
+        public string HostName { get; } = text[..1];
+
+        public bool IsReady { get; set; } = !text.Contains('-');
+
+        public bool ComesBack { get; } = !text.Contains('!');
+
+        public bool NeedsRestart { get; } = !text.Contains('=');
+
+        public Task<bool> IsReadyAsync(CancellationToken cancellationToken) => Task.FromResult(IsReady);
+    }
+}
