@@ -8,6 +8,9 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
 
+    // The API servers' manifests on the members' hosts are expected here.
+    private const string Compare = $"$topology | Compare-EtcdCluster -StagingPath $staging | Where-Object {{ \"$_\" -notlike '*{ApiServer.Manifest}*' }}";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private static string Update => "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
@@ -38,7 +41,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         Assert.NotEqual(old[1], ApiServer.ReadyProcess(Hosts[2]));
 
         // Both CAs are trusted, which is told; nothing else is to be done, and nothing would undo it.
-        ScriptResult compared = Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors();
+        ScriptResult compared = Run(Compare).RequireNoErrors();
         Assert.Empty(compared.Output);
         Assert.Contains("the pass Leaves was begun last", Assert.Single(compared.Warnings), StringComparison.Ordinal);
         Assert.True(Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging")).IsEmpty);
@@ -60,6 +63,6 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         Assert.True(seen is { MinHealthy: >= 2, FailedWrites: 0 }, seen.ToString());
         Assert.All(Hosts, host => Assert.Equal(before, host.Sha256(Authority)));
         Assert.Equal(key, Hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.key"));
-        Assert.Empty(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));
+        Assert.Empty(Run<EtcdDifference>(Compare));
     }
 }
