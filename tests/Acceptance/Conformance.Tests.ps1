@@ -55,7 +55,7 @@ $run.Failed | ForEach-Object { "$($_.ExpandedPath): $($_.ErrorRecord)" }
 "$($run.PassedCount) passed, $($run.FailedCount + $run.FailedContainersCount) failed"
 '@
         $tests = "$((Get-Module EtcdHa).ModuleBase)/Tests", "$PSScriptRoot/../Cluster" | Where-Object { Test-Path $_ } | Select-Object -First 1
-        $program, $first = if ([Environment]::ProcessPath -match 'dotnet$') { 'dotnet', @('exec', "$PSHOME/pwsh.dll") } else { [Environment]::ProcessPath, @() }
+        $program, $first = Get-PowerShellCommand
         $said = & $program @first -NoProfile -File $script (Get-Module Pester).Path $tests $staging
         $said | Should -Be '11 passed, 0 failed'
     }

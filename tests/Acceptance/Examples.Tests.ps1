@@ -20,6 +20,9 @@ BeforeDiscovery {
         'Uninstall-EtcdCluster$|Uninstall-EtcdMember -Member infra2$|Remove-EtcdStaging' -join '|'
     $examples = (Get-Command -Module EtcdHa | ForEach-Object { (Get-Help $_.Name -Full).Examples.Example.Code }) -replace '\s+', ' ' -notmatch $leftOut |
         ForEach-Object { @{ Code = $_ } }
+    # These examples restart members, wait for a stable cluster, or measure for seconds.
+    $waits = 'Restart-EtcdMember|Update-Etcd(Certificate|Cluster)|Optimize-EtcdDatabase|Move-EtcdLeader|Measure-EtcdCluster|Test-EtcdHost'
+    $slow, $quick = $examples.Where({ $_.Code -match $waits }, 'Split')
 }
 
 BeforeAll {
@@ -47,25 +50,31 @@ AfterAll {
 }
 
 Describe 'Examples' {
+    BeforeAll {
+        function Invoke-Example([string] $Code) {
+            # A shell of its own, as some end with exit.
+            $shell = [powershell]::Create()
+            try {
+                $null = $shell.AddScript({
+                    param($folder, $code)
+                    Set-Location $folder
+                    Copy-Item ./made.yaml ./etcd.yaml # one example writes it
+                    Import-Module EtcdHa
+                    $ConfirmPreference = 'None'
+                    $WarningPreference = 'SilentlyContinue'
+                    $topology = Import-EtcdTopology ./etcd.yaml
+                    $members = $topology.Members
+                    & ([scriptblock]::Create($code))
+                }).AddArgument($folder).AddArgument(($Code -replace '((Export-Etcd\w+|New-EtcdExternalConfig) \./[^\s;]+)', '$1 -Force')).Invoke()
+                $shell.Streams.Error | ForEach-Object { "$_" } | Should -BeNullOrEmpty
+            }
+            finally { $shell.Dispose() }
+        }
+    }
+
     BeforeEach { Assert-InsideLab }
 
-    It '<Code>' -ForEach $examples {
-        # A shell of its own, as some end with exit.
-        $shell = [powershell]::Create()
-        try {
-            $null = $shell.AddScript({
-                param($folder, $code)
-                Set-Location $folder
-                Copy-Item ./made.yaml ./etcd.yaml # one example writes it
-                Import-Module EtcdHa
-                $ConfirmPreference = 'None'
-                $WarningPreference = 'SilentlyContinue'
-                $topology = Import-EtcdTopology ./etcd.yaml
-                $members = $topology.Members
-                & ([scriptblock]::Create($code))
-            }).AddArgument($folder).AddArgument(($Code -replace '((Export-Etcd\w+|New-EtcdExternalConfig) \./[^\s;]+)', '$1 -Force')).Invoke()
-            $shell.Streams.Error | ForEach-Object { "$_" } | Should -BeNullOrEmpty
-        }
-        finally { $shell.Dispose() }
-    }
+    It '<Code>' -ForEach $quick { Invoke-Example $Code }
+
+    It '<Code>' -Tag Soak -ForEach $slow { Invoke-Example $Code }
 }

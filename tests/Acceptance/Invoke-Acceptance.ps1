@@ -1,21 +1,86 @@
 #requires -Version 7.4
 <#
 .SYNOPSIS
-Installs the module from its package, runs the acceptance tests on it, and ends with a summary in xUnit's words.
+Runs the acceptance tests on the packaged module, and ends with a summary in xUnit's format. Exits with 1 if a test fails.
 
 .PARAMETER Pester
 The manifest of Pester.
 
 .PARAMETER Package
-The folder of the .nupkg. It is installed below HOME.
+The output folder of build.ps1 -Task Package. The .nupkg in it is installed below HOME.
+
+.PARAMETER Core
+Runs only the tests with the tag Core. The module is imported from the package folder and is not installed.
+
+.PARAMETER Soak
+Runs only the tests with the tag Soak, which are otherwise left out.
+
+.PARAMETER PowerShellVersion
+The version that must run the tests, such as 7.4.
+
+.PARAMETER Tls12
+Limits TLS to version 1.2, as on Windows 10 and macOS. Works only on Linux.
+
+.PARAMETER ResultPath
+The file for a JUnit XML report.
 #>
-param([Parameter(Mandatory)] [string] $Pester, [Parameter(Mandatory)] [string] $Package)
+[CmdletBinding(DefaultParameterSetName = 'Core')]
+param(
+    [Parameter(Mandatory)] [string] $Pester,
+    [Parameter(Mandatory)] [string] $Package,
+    [Parameter(ParameterSetName = 'Core')] [switch] $Core,
+    [Parameter(ParameterSetName = 'Soak')] [switch] $Soak,
+    [string] $PowerShellVersion,
+    [switch] $Tls12,
+    [string] $ResultPath
+)
 
 $ErrorActionPreference = 'Stop'
-Register-PSResourceRepository -Name EtcdHaPackage -Uri $Package -Trusted -Force
-Install-PSResource EtcdHa -Repository EtcdHaPackage -Reinstall
+. $PSScriptRoot/Lab.ps1
+
+# OpenSSL reads the environment that the process started with, so the limit needs a new process.
+$tlsLimit = "$PSScriptRoot/tls12.cnf"
+if ($Tls12 -and $env:OPENSSL_CONF -ne $tlsLimit) {
+    $arguments = $PSBoundParameters.GetEnumerator() | ForEach-Object { "-$($_.Key):$($_.Value)" }
+    $program, $first = Get-PowerShellCommand
+    env "OPENSSL_CONF=$tlsLimit" $program @first -NoProfile -File $PSCommandPath @arguments
+    exit $LASTEXITCODE
+}
+
+if ($Core) {
+    # The PowerShell 7.4 of Install-PowerShell.ps1 has no PSResourceGet.
+    $env:PSModulePath = "$(Resolve-Path $Package)$([IO.Path]::PathSeparator)$env:PSModulePath"
+}
+else {
+    Register-PSResourceRepository -Name EtcdHaPackage -Uri $Package -Trusted -Force
+    Install-PSResource EtcdHa -Repository EtcdHaPackage -Reinstall
+}
+
+$env:ETCDHA_TEST_POWERSHELL = $PowerShellVersion
+$env:ETCDHA_TEST_TLS = if ($Tls12) { 'Tls12' } else { 'Tls13' }
+
 Import-Module $Pester
-$run = Invoke-Pester $PSScriptRoot -PassThru
+$configuration = New-PesterConfiguration
+$configuration.Run.PassThru = $true
+$tag = if ($Core) { 'Core' } elseif ($Soak) { 'Soak' }
+if ($tag) {
+    # Discovery takes seconds in the files that read all the help.
+    $configuration.Run.Path = @((Select-String "-Tag $tag" "$PSScriptRoot/*.Tests.ps1" -List).Path)
+    $configuration.Filter.Tag = $tag
+}
+else {
+    $configuration.Run.Path = $PSScriptRoot
+    $configuration.Filter.ExcludeTag = 'Soak'
+}
+
+if ($ResultPath) {
+    $configuration.TestResult.Enabled = $true
+    $configuration.TestResult.OutputFormat = 'JUnitXml'
+    $configuration.TestResult.OutputPath = $PSCmdlet.GetUnresolvedProviderPathFromPSPath($ResultPath)
+}
+
+$run = Invoke-Pester -Configuration $configuration
+$total = $run.TotalCount - $run.NotRunCount
 $errors = $run.FailedBlocksCount + $run.FailedContainersCount
-"Total: $($run.TotalCount), Errors: $errors, Failed: $($run.FailedCount), Skipped: $($run.SkippedCount)"
-exit [int] ($errors + $run.FailedCount -gt 0)
+"Total: $total, Errors: $errors, Failed: $($run.FailedCount), Skipped: $($run.SkippedCount)"
+exit [int] ($errors + $run.FailedCount -gt 0 -or $total -eq 0)

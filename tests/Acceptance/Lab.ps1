@@ -22,3 +22,31 @@ function Invoke-Lab {
     if ($LASTEXITCODE -ne 0) { throw "lab $args ended with exit code $LASTEXITCODE`: $output" }
     $output | Where-Object { $_ -isnot [System.Management.Automation.ErrorRecord] }
 }
+
+# The program and the first arguments that start this PowerShell. The .NET tool has no program of its own.
+function Get-PowerShellCommand {
+    if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { [Environment]::ProcessPath, @('exec', "$PSHOME/pwsh.dll") }
+    else { [Environment]::ProcessPath, @() }
+}
+
+class TlsListener : Diagnostics.Tracing.EventListener { }
+
+# The TLS version of each handshake that succeeds while the script block runs, from .NET's own events.
+function Get-TlsVersion([scriptblock] $During) {
+    # .NET creates the event source at the first handshake.
+    $null = & $During
+    $source = [Diagnostics.Tracing.EventSource]::GetSources() | Where-Object Name -EQ System.Net.Security
+    $listener = [TlsListener]::new()
+    Register-ObjectEvent $listener EventWritten -SourceIdentifier Tls
+    try {
+        $listener.EnableEvents($source, 'Informational')
+        $null = & $During
+        (Get-Event -SourceIdentifier Tls).SourceEventArgs | Where-Object EventName -EQ HandshakeStop |
+            ForEach-Object { [Security.Authentication.SslProtocols] $_.Payload[0] } | Where-Object { $_ -ne 'None' }
+    }
+    finally {
+        $listener.Dispose()
+        Unregister-Event Tls
+        Get-Event | Where-Object SourceIdentifier -EQ Tls | Remove-Event
+    }
+}

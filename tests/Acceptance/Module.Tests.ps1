@@ -12,7 +12,11 @@ BeforeAll {
     Import-Module EtcdHa
 }
 
-Describe 'The module' {
+Describe 'The module' -Tag Core {
+    It 'runs on the requested version of PowerShell' -Skip:(-not $env:ETCDHA_TEST_POWERSHELL) {
+        "$($PSVersionTable.PSVersion)" | Should -BeLike "$env:ETCDHA_TEST_POWERSHELL.*"
+    }
+
     It 'has a valid manifest whose cmdlets use approved verbs' {
         $module = Get-Module EtcdHa
         Test-ModuleManifest (Join-Path $module.ModuleBase 'EtcdHa.psd1') | Should -Not -BeNullOrEmpty
@@ -66,7 +70,11 @@ Describe 'Help of <_>' -ForEach $cmdlets {
     }
 }
 
-Describe 'Help topics' {
+Describe 'Help topics' -Tag Core {
+    It 'has the help of a cmdlet' {
+        (Get-Help Install-EtcdCluster -Full).Examples.Example.Code | Should -Not -BeNullOrEmpty
+    }
+
     It 'has <_>' -ForEach 'about_EtcdHa', 'about_EtcdHa_Errors' {
         Get-Help $_ | Should -Match 'SHORT DESCRIPTION'
     }

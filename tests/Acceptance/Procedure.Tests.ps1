@@ -61,7 +61,7 @@ Describe 'The documented procedure' {
         }
     }
 
-    Context 'step by step' {
+    Context 'step by step' -Tag Core {
         It 'makes the kubelet a service manager on every host' {
             $services = $topology | Install-EtcdKubeletService
             $services.Member.Name | Sort-Object | Should -Be $first, $second, $third
@@ -106,6 +106,30 @@ Describe 'The documented procedure' {
         It 'gives the same answer through SSH, and as one Boolean' {
             ($topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh).Healthy | Should -Be $true, $true, $true
             $topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet | Should -BeTrue
+        }
+    }
+
+    Context 'on the running cluster' -Tag Core {
+        It 'uses the expected TLS version for every connection to etcd' -Skip:(-not $env:ETCDHA_TEST_TLS) {
+            $versions = Get-TlsVersion {
+                $topology | Test-EtcdClusterHealth -StagingPath $staging
+                $topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh
+            }
+            $versions.Count | Should -BeGreaterOrEqual 6
+            $versions | Sort-Object -Unique | Should -Be $env:ETCDHA_TEST_TLS
+        }
+
+        It 'reports the status' {
+            $status = $topology | Get-EtcdClusterStatus -StagingPath $staging
+            $status.State | Should -Be 'Ok' -Because $status.Reason
+            $status.Healthy | Should -Be 3
+            $status | Out-String -Width 200 | Should -Match $status.Leader
+        }
+
+        It 'takes a backup and verifies it' {
+            $backup = $topology | Backup-EtcdCluster (Join-Path $TestDrive 'backups') -StagingPath $staging
+            $backup.IsVerified | Should -BeTrue
+            Test-EtcdSnapshot $backup.Snapshot.Path -Quiet | Should -BeTrue
         }
     }
 
