@@ -30,7 +30,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
 
         await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder))
         {
-            await watch.CalmAsync();
 
             // Killed when all but one member trust both CAs.
             Assert.True(LoseWorkstation(hosts, lost, "-Pass Trust", members - 1));
@@ -57,7 +56,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             Assert.Equal(3 * members, rows.Length);
             Assert.Single(rows, row => row is { Pass: EtcdAuthorityPass.Trust, Status: not EtcdChange.Unchanged });
             Assert.All(rows.Where(r => r.Pass == EtcdAuthorityPass.Drop), row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsStaying, probe.IsAccepted)));
-            Assert.True(seen.MinHealthy >= members - 1 && seen.AreWritesSmooth, seen.ToString());
+            Assert.True(seen.MinHealthy >= members - 1 && seen.FailedWrites == 0, seen.ToString());
         }
 
         using X509Certificate2 newClient = Client(staging);

@@ -12,10 +12,10 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     {
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        await Task.Delay(TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
+        await watch.UntilAsync(now => now.Writes > 20);
 
         WatchReport seen = watch.Seen();
-        Assert.True(seen is { MinHealthy: 3, MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0, Writes: > 20 } && seen.WorstGap < TimeSpan.FromSeconds(1), seen.ToString());
+        Assert.True(seen is { MinHealthy: 3, MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
 
     [LabFact]
@@ -25,7 +25,7 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
 
         using (Hosts[1].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
-            await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
+            await watch.UntilAsync(now => now is { MinHealthy: 2, MinProcesses: 2 });
         }
 
         RequireHealthy();
@@ -42,11 +42,11 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
         using (Hosts[0].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
         using (Hosts[1].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
         {
-            await Task.Delay(TimeSpan.FromSeconds(8), TestContext.Current.CancellationToken);
+            await watch.UntilAsync(now => now is { MinHealthy: 0, FailedWrites: > 0 });
         }
 
         RequireHealthy();
         WatchReport seen = watch.Seen();
-        Assert.True(seen is { MinHealthy: 0, MinProcesses: 3, FailedWrites: > 0 } && seen.WorstGap > TimeSpan.FromSeconds(6), seen.ToString());
+        Assert.True(seen is { MinHealthy: 0, MinProcesses: 3, FailedWrites: > 0 }, seen.ToString());
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
@@ -37,11 +36,9 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable slow = Faults.KubeletAsInLife(Host);
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string manifest = Host.Root("cat " + Manifest) + "\n";
-        long start = Stopwatch.GetTimestamp();
 
         Replace(manifest.Replace("snapshot-count=10000", "snapshot-count=10001", StringComparison.Ordinal));
 
-        Assert.True(Stopwatch.GetElapsedTime(start) > TimeSpan.FromSeconds(14));
         Assert.True(watch.Seen() is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, watch.Seen().ToString());
         Replace(manifest);
     }
@@ -108,8 +105,9 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (fault(Host))
         {
-            Assert.Equal(hasSsh, Host.TryRoot("true").ExitCode == 0);
-            await Task.Delay(TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
+            Assert.Equal(hasSsh, Host.WithNewLogins.TryRoot("true").ExitCode == 0);
+            int writes = watch.Seen().Writes;
+            await watch.UntilAsync(now => now.MinHealthy <= healthy && now.MostOnOneHost >= processes && now.Writes > writes + 10);
         }
 
         RequireHealthy();

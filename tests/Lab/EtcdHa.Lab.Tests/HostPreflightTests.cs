@@ -4,19 +4,18 @@ namespace EtcdHa.Lab.Tests;
 
 /// <summary>Test-EtcdHost before the procedure: each fault is made for real, found on the host that has it, and on no other.</summary>
 [Collection<OwnCluster>]
-public sealed class HostPreflightTests : IDisposable
+public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
 {
     private readonly LabSession _session = new();
     private readonly IReadOnlyList<LabHost> _hosts = [];
 
-    public HostPreflightTests(OwnClusters clusters)
+    public HostPreflightTests(EmptyHosts empty)
     {
-        ArgumentNullException.ThrowIfNull(clusters);
+        ArgumentNullException.ThrowIfNull(empty);
         if (LabEnvironment.IsUp)
         {
-            string staging = clusters.Reset();
             _hosts = LabEnvironment.Hosts();
-            _session.Set("staging", staging);
+            _session.Set("staging", empty.Staging);
             _session.Set("topology", _session.Run("Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY").RequireNoErrors().As<EtcdTopology>().Single() with { InitialClusterToken = "preflight" });
         }
     }
@@ -49,7 +48,7 @@ public sealed class HostPreflightTests : IDisposable
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
         EtcdTopology topology = _session.Get<EtcdTopology>("topology").Single();
-        _session.Set("topology", topology with { Ssh = topology.Ssh with { ConnectTimeout = TimeSpan.FromSeconds(3) } });
+        _session.Set("topology", topology.GivingUpOn(Host));
 
         EtcdHostCheck[] rows = Check();
 
@@ -65,7 +64,7 @@ public sealed class HostPreflightTests : IDisposable
     [InlineData("size=8g,nr_inodes=20")]
     public void Fault04_A_full_disk(string options)
     {
-        using IDisposable full = Host.Plant($"mkdir -p /var/lib/etcd; mount -t tmpfs -o {options} tmpfs /var/lib/etcd", "umount /var/lib/etcd");
+        using IDisposable full = Host.Plant($"mkdir -p /var/lib/etcd; mount -t tmpfs -o {options} tmpfs /var/lib/etcd", "umount /var/lib/etcd; rmdir /var/lib/etcd");
         Assert.Equal("/var/lib/etcd", OnlyError(EtcdHostCheckKind.DiskSpace).Target);
     }
 
@@ -73,7 +72,7 @@ public sealed class HostPreflightTests : IDisposable
     public void Fault05_A_read_only_directory()
     {
         using IDisposable readOnly = Host.Plant(
-            "mkdir -p /etc/kubernetes/pki; mount --bind /etc/kubernetes/pki /etc/kubernetes/pki; mount -o remount,bind,ro /etc/kubernetes/pki", "umount /etc/kubernetes/pki");
+            "mkdir -p /etc/kubernetes/pki; mount --bind /etc/kubernetes/pki /etc/kubernetes/pki; mount -o remount,bind,ro /etc/kubernetes/pki", "umount /etc/kubernetes/pki; rm -r /etc/kubernetes");
         Assert.Equal("root cannot write to /etc/kubernetes/pki: Read-only file system", OnlyError(EtcdHostCheckKind.WritablePath).Finding);
     }
 

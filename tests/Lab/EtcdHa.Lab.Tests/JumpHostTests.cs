@@ -17,7 +17,7 @@ public sealed class JumpHostTests : LabTest
         {
             Members = [topology.Members[0], .. topology.Members.Skip(1).Select(m => m with { SshTarget = new EtcdSshTarget(m.Address, null, null) { JumpHost = [hop] } })],
         });
-        Session.Set("near", topology with { Ssh = topology.Ssh with { ConnectTimeout = TimeSpan.FromSeconds(3) } });
+        Session.Set("near", topology.GivingUpOn(Hosts[1], Hosts[2]));
         Session.Set("hop", hop.ToString());
         _closed = Firewall.Drop($"ip daddr {{ {string.Join(", ", Hosts.Skip(1).Select(h => h.Address))} }} tcp dport {{ 22, 2379 }}");
     }
@@ -75,5 +75,5 @@ public sealed class JumpHostTests : LabTest
     }
 
     private int Logins() => int.Parse(
-        Hosts[0].Root("journalctl --no-pager -q -u ssh -o cat | grep -c 'Accepted publickey'"), System.Globalization.CultureInfo.InvariantCulture);
+        Hosts[0].WithNewLogins.Root("journalctl --no-pager -q -u ssh -o cat | grep -c 'Accepted publickey'"), System.Globalization.CultureInfo.InvariantCulture);
 }

@@ -59,7 +59,6 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
         var steps = new HashSet<string>(StringComparer.Ordinal);
         await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, Path.GetDirectoryName(workstation)!))
         {
-            await watch.CalmAsync();
             while (LoseWorkstation(workstation, "Update-EtcdCertificate", IsNewStep) is not null)
             {
                 workstation = Successor(session, workstation);

@@ -278,7 +278,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {watch.Seen()}");
         Assert.Equal((4, 4), (joined.Voters, joined.Serving));
         Assert.Contains(added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Getting the data: ", StringComparison.Ordinal));
-        Assert.True(joined.Duration > TimeSpan.FromSeconds(40), $"{joined.Duration}");
+        Assert.Equal("200", hosts[3].Ctl("ctl get big/ --prefix --keys-only --consistency=s | grep -c big"));
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
     }
 

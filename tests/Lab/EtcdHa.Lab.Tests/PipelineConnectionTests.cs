@@ -25,5 +25,5 @@ public sealed class PipelineConnectionTests(LabCluster cluster) : LabTest(cluste
     }
 
     private static int Logins(LabHost host) =>
-        int.Parse(host.Root("journalctl -q -o cat | grep -c '^Accepted publickey for ubuntu '"), CultureInfo.InvariantCulture);
+        int.Parse(host.WithNewLogins.Root("journalctl -q -o cat | grep -c '^Accepted publickey for ubuntu '"), CultureInfo.InvariantCulture);
 }

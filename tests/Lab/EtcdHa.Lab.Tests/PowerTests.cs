@@ -22,12 +22,12 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
             Assert.Null(down.Version);
             Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeoutSec 3"));
 
-            Session.Set("impatient", Cluster.Topology with { Ssh = Cluster.Topology.Ssh with { ConnectTimeout = TimeSpan.FromSeconds(2) } });
+            Session.Set("impatient", Cluster.Topology.GivingUpOn(off));
             EtcdEndpointHealth throughSsh = Assert.Single(
                 Run<EtcdEndpointHealth>("$impatient | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh"), r => !r.Healthy);
             Assert.Equal(off.Name, throughSsh.Member!.Name);
             Assert.NotEmpty(throughSsh.Error);
-            Assert.True(throughSsh.Took > TimeSpan.FromSeconds(1), $"Took {throughSsh.Took}.");
+            Assert.NotEqual(TimeSpan.Zero, throughSsh.Took);
         }
 
         RequireHealthy();

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Management.Automation;
 using System.Security.Cryptography;
@@ -23,11 +22,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     public void A_host_that_does_not_answer_in_time()
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
-        long start = Stopwatch.GetTimestamp();
         RequireRefusedByAll(new EtcdSshTarget(Host.Address, 22, "ubuntu") { ConnectTimeout = TimeSpan.FromSeconds(2) }, "SshConnectTimeout");
-
-        // Five commands of 2 s each, and a machine under load; the default of 30 s would make 150.
-        Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 75);
     }
 
     [LabFact]

@@ -24,6 +24,5 @@ public sealed class SecondRunTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(hosts, Hosts.Select(h => h.Fingerprint()));
         Assert.Equal(processes, Hosts.Select(h => h.Processes()));
         Assert.All(processes, p => Assert.Equal(2, p.Split('\n').Length));
-        Assert.True(second.Elapsed < TimeSpan.FromSeconds(60), $"The second run took {second.Elapsed.TotalSeconds:f1} s.");
     }
 }

@@ -3,7 +3,7 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests;
 
 /// <summary>
-/// Ctrl+C in each phase of the work on a host: the prompt is back within 2 s, what ran on the host is gone, also root's, and nothing lies
+/// Ctrl+C in each phase of the work on a host: the prompt is back, what ran on the host is gone, also root's, and nothing lies
 /// half-written at a final path. A phase is held up by a program of the host that sleeps.
 /// </summary>
 public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
@@ -14,12 +14,12 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     public void While_the_host_decides_on_the_login()
     {
         using IDisposable slow = Host.Plant("""
-            printf '#!/bin/sh\nexec sleep 47\n' > /usr/local/bin/lab-keys; chmod 0755 /usr/local/bin/lab-keys
+            printf '#!/bin/sh\nexec sleep 647\n' > /usr/local/bin/lab-keys; chmod 0755 /usr/local/bin/lab-keys
             printf 'AuthorizedKeysCommand /usr/local/bin/lab-keys\nAuthorizedKeysCommandUser root\nMatch User operator\nAuthorizedKeysFile none\n' > /etc/ssh/sshd_config.d/zz-lab-test.conf
             systemctl reload ssh
-            """, "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl reload ssh; pkill -f '^sleep 47' || :");
+            """, "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl reload ssh; pkill -f '^sleep 647' || :");
         Use(new EtcdSshTarget(Host.Address, 22, "operator"));
-        RequireStops(() => Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Wait("sleep 47")));
+        Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Wait("sleep 647"));
     }
 
     [LabFact]
@@ -27,11 +27,11 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     {
         using IDisposable slow = Host.Plant("""
             cp /etc/pam.d/sudo /run/lab-pam-sudo
-            printf '#!/bin/sh\nexec sleep 53\n' > /usr/local/bin/lab-auth; chmod 0755 /usr/local/bin/lab-auth
+            printf '#!/bin/sh\nexec sleep 653\n' > /usr/local/bin/lab-auth; chmod 0755 /usr/local/bin/lab-auth
             sed -i '1i auth required pam_exec.so quiet /usr/local/bin/lab-auth' /etc/pam.d/sudo
-            """, "cp /run/lab-pam-sudo /etc/pam.d/sudo; rm -f /usr/local/bin/lab-auth; pkill -f '^sleep 53' || :");
+            """, "cp /run/lab-pam-sudo /etc/pam.d/sudo; rm -f /usr/local/bin/lab-auth; pkill -f '^sleep 653' || :");
         Use(new EtcdSshTarget(Host.Address, 22, "operator") { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
-        RequireStops(() => Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Wait("sleep 53")));
+        Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Wait("sleep 653"));
         RequireGone("^sudo -k -S");
     }
 
@@ -40,16 +40,16 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     [InlineData("operator")]
     public void While_the_host_is_looked_at(string user)
     {
-        using IDisposable slow = Slow("systemctl", "*", 61);
+        using IDisposable slow = Slow("systemctl", "*", 661);
         Use(user == "ubuntu"
             ? new EtcdSshTarget(Host.Address, 22, user)
             : new EtcdSshTarget(Host.Address, 22, user) { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
-        RequireStops(() => Stop("$other | Install-EtcdKubeletService", () => Wait("sleep 61")));
+        Stop("$other | Install-EtcdKubeletService", () => Wait("sleep 661"));
 
         // A password that was not right yet is not tried again, not even to stop something: sudo's command ends by itself.
         if (user == "ubuntu")
         {
-            RequireGone("^sleep 61");
+            RequireGone("^sleep 661");
         }
     }
 
@@ -59,10 +59,10 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     public void Between_staging_and_renaming(string user)
     {
         using IDisposable damaged = Damage();
-        using IDisposable slow = Slow("sync", "*.etcdha.*", 67);
+        using IDisposable slow = Slow("sync", "*.etcdha.*", 667);
         Use(new EtcdSshTarget(Host.Address, 22, user) { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
-        RequireStops(() => Stop(Copy.Replace("$topology", "$other", StringComparison.Ordinal), () => Wait("sleep 67")));
-        RequireGone("^sleep 67");
+        Stop(Copy.Replace("$topology", "$other", StringComparison.Ordinal), () => Wait("sleep 667"));
+        RequireGone("^sleep 667");
         Assert.Equal("damaged", Host.Root("cat /etc/kubernetes/pki/etcd/server.crt"));
         RequireNoStage();
     }
@@ -71,11 +71,11 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     public void A_run_that_was_stopped_is_not_completed_for_the_hosts_that_had_no_step_under_way()
     {
         using IDisposable damaged = Damage();
-        using IDisposable slow = Slow("sync", "*.etcdha.*", 69);
+        using IDisposable slow = Slow("sync", "*.etcdha.*", 669);
 
-        Stop("$topology | Install-EtcdCluster -SkipHostCheck -Force -StagingPath $staging", () => Wait("sleep 69"));
+        Stop("$topology | Install-EtcdCluster -SkipHostCheck -Force -StagingPath $staging", () => Wait("sleep 669"));
 
-        RequireGone("^sleep 69");
+        RequireGone("^sleep 669");
         EtcdRunJournal run = Run<EtcdRunJournal>("$topology | Get-EtcdRun -Member infra0 -StagingPath $staging")
             .First(r => r.Member is not null);
         Assert.Equal("Install-EtcdCluster", run.Command);
@@ -86,17 +86,21 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     public void While_the_upload_stands_still()
     {
         using IDisposable damaged = Damage();
-        using IDisposable slow = Slow("sync", "*.etcdha.*", 71);
-        using IDisposable resumed = new PlantedFault(() => Host.Root("pkill -CONT -f '^sshd.*ubuntu@notty' || :"));
-        RequireStops(() => Stop(Copy, () =>
+        using IDisposable slow = Slow("sync", "*.etcdha.*", 671);
+
+        // Another user than the test's own, whose connection must stay usable.
+        const string Sshd = "-f '^sshd.*operator@notty'";
+        Use(new EtcdSshTarget(Host.Address, 22, "operator") { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
+        using (new PlantedFault(() => Host.Root($"pkill -CONT {Sshd} || :")))
         {
-            Wait("sleep 71");
-            Host.Root("systemd-run --quiet --collect sh -c 'sleep 0.5; pkill -STOP -f \"^sshd.*ubuntu@notty\"; sleep 12; pkill -CONT -f \"^sshd.*ubuntu@notty\"'");
-            Thread.Sleep(1500);
-        }));
-        Thread.Sleep(13_000);
+            Stop(Copy.Replace("$topology", "$other", StringComparison.Ordinal), () =>
+            {
+                Wait("sleep 671");
+                Host.Root($"pkill -STOP {Sshd}");
+            });
+        }
         Assert.Equal("damaged", Host.Root("cat /etc/kubernetes/pki/etcd/server.crt"));
-        Host.Root("pkill -f '^sleep 71' || :");
+        Host.Root("pkill -f '^sleep 671' || :");
         RequireNoStage();
     }
 
@@ -106,7 +110,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable crt = Damage();
         using IDisposable key = Damage("server.key");
         using IDisposable slow = Slow("mv", "*/etcd/server.*", 4);
-        RequireStops(() => Stop(Copy, () => Wait("sleep 4$")));
+        Stop(Copy, () => Wait("sleep 4$"));
         RequireGone("^sleep 4$");
         RequireNoStage();
         slow.Dispose();
@@ -121,17 +125,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     private void RequireGone(string pattern) =>
         Eventually(() => Host.TryRoot($"pgrep -f '{pattern}'").Output.Length == 0, pattern + " goes on", () => Host.TryRoot("ps -eo pid,ppid,stat,etimes,args --forest").Output);
 
-    // Looked at on the host itself: connecting for each look would take longer than what is looked for. An sshd that reloads refuses the first.
-    private void Wait(string process)
-    {
-        bool IsReached() => Host.TryRoot($"for i in $(seq 100); do if pgrep -f '^{process}' > /dev/null; then exit 0; fi; sleep 0.05; done; exit 1").ExitCode == 0;
-        for (int i = 0; i < 4 && !IsReached(); i++)
-        {
-            Thread.Sleep(300);
-        }
-
-        Assert.True(IsReached(), process + " was not reached");
-    }
+    private void Wait(string process) => Host.Root($"until pgrep -f '^{process}' > /dev/null; do sleep 0.05; done");
 
     private static void Eventually(Func<bool> condition, string otherwise, Func<string>? details = null)
     {

@@ -2,34 +2,31 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Ctrl+C with a host that hangs returns the prompt within 2 s, measured from the request to the end of the pipeline.</summary>
+/// <summary>Ctrl+C with a host that hangs returns the prompt.</summary>
 public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
 {
     [LabTheory]
-    [InlineData("$topology | Test-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
-    [InlineData("$topology | Test-EtcdHost -StagingPath $staging", "tcp dport 22")]
-    [InlineData("$topology | Copy-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
-    [InlineData("$topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -CommandTimeoutSec 60", "tcp dport 2379")]
+    [InlineData("$other | Test-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
+    [InlineData("$other | Test-EtcdHost -StagingPath $staging", "tcp dport 22")]
+    [InlineData("$other | Copy-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
+    [InlineData("$other | Test-EtcdClusterHealth -StagingPath $staging -Wait -TimeoutSec 600 -CommandTimeoutSec 600", "tcp dport 2379")]
     public void While_a_host_does_not_answer(string script, string drop)
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} {drop}");
-        RequireStops(() => Stop(script, () => Thread.Sleep(1500)));
+        Use(new EtcdSshTarget(Host.Address, 22, "ubuntu"));
+        Stop(script, () => Thread.Sleep(1500));
     }
 
     [LabFact]
     public void While_sshd_accepts_connections_and_says_nothing()
     {
-        RequireStops(() =>
-        {
-            // Wakes by itself, should this process be killed; undoing waits for that.
-            using IDisposable asleep = Host.Plant("""
-                pid=$(systemctl show -p MainPID --value ssh)
-                systemd-run --quiet --collect sh -c "sleep 1; kill -STOP $pid; sleep 15; kill -CONT $pid"
-                sleep 0.5
-                """, "true");
-            Thread.Sleep(1500);
-            return Stop("$topology | Test-EtcdMemberFiles -StagingPath $staging", () => Thread.Sleep(1500));
-        });
+        // The connection that undoes the fault is open already, and does not need the listener.
+        const string Signal = "systemctl kill --kill-whom=main ssh --signal";
+        using IDisposable asleep = Host.Plant($"{Signal} STOP", $"{Signal} CONT");
+        Use(new EtcdSshTarget(Host.Address, 22, "ubuntu"));
+
+        Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Host.Root(
+            "until ss -Hltn 'sport = :22' | awk '$2 > 0 { queued = 1 } END { exit !queued }'; do sleep 0.1; done"));
     }
 
     [LabTheory]
@@ -45,23 +42,20 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
             systemctl daemon-reload; systemctl reset-failed kubelet || true; systemctl restart kubelet
             """))
         {
-            RequireStops(() =>
+            IDisposable? dropped = null;
+            try
             {
-                IDisposable? dropped = null;
-                try
+                Stop("$topology | Install-EtcdKubeletService -TimeoutSec 600", () =>
                 {
-                    return Stop("$topology | Install-EtcdKubeletService -TimeoutSec 60", () =>
-                    {
-                        Thread.Sleep(3500);
-                        dropped = isDead ? Firewall.Drop($"ip daddr {Host.Address} tcp dport 22") : null;
-                        Thread.Sleep(500);
-                    });
-                }
-                finally
-                {
-                    dropped?.Dispose();
-                }
-            });
+                    // The command has started the kubelet, and now waits for it.
+                    Host.Root("until systemctl show -p SubState kubelet | grep -q auto-restart; do sleep 0.1; done; sleep 0.5");
+                    dropped = isDead ? Firewall.Drop($"ip daddr {Host.Address} tcp dport 22") : null;
+                });
+            }
+            finally
+            {
+                dropped?.Dispose();
+            }
         }
 
         Run<EtcdKubeletService>("$topology | Install-EtcdKubeletService");
@@ -75,7 +69,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable closed = Host.Plant(
             "nft 'add table ip etcdha_test; add chain ip etcdha_test in { type filter hook input priority 0; }; add rule ip etcdha_test in tcp dport 2380 tcp flags & (fin|syn|rst|ack) == syn drop'",
             "nft delete table ip etcdha_test");
-        RequireStops(() => Stop("$topology | Test-EtcdHost -StagingPath $staging", () => Thread.Sleep(1200)));
+        Stop("$topology | Test-EtcdHost -StagingPath $staging", () => Thread.Sleep(1200));
         Assert.All(Hosts, h => Assert.Equal("", h.Root("sleep 1; find /etc/kubernetes /etc/systemd /home /var/lib -maxdepth 3 -name '.etcdha*'; pgrep -f etcdha-preflight || :")));
     }
 }

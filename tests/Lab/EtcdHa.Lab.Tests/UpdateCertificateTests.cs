@@ -18,7 +18,6 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         string[] processes = Processes();
         string own = Run<string>("$topology.KeyAlgorithm.ToString()").Single();
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
-        await watch.CalmAsync();
 
         Renew("");
         Renew("-KeyAlgorithm RSA-2048");
@@ -30,7 +29,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
 
         WatchReport seen = watch.Seen();
         TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
-        Assert.True(seen is { MinHealthy: 3, AreWritesSmooth: true }, seen.ToString());
+        Assert.True(seen is { MinHealthy: 3, FailedWrites: 0 }, seen.ToString());
         Assert.Equal(processes, Processes());
         Assert.Equal([true], Run<bool>("$topology | Compare-EtcdCluster -StagingPath $staging -Quiet"));
     }

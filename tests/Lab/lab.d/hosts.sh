@@ -36,12 +36,17 @@ ssh_options() {
         -o ConnectTimeout=5 -o LogLevel=ERROR
 }
 
-# ssh_to HOST [COMMAND…]
+# ssh_to HOST [COMMAND…]; with LAB_SSH_SOCKET over that shared connection, if it is open.
 ssh_to() {
     local options
     mapfile -t options < <(ssh_options)
+    options+=(-o "ControlPath=${LAB_SSH_SOCKET:-none}")
     inside_network ssh "${options[@]}" "${LAB_USER:-ubuntu}@$(host_address "$1")" "${@:2}"
 }
+
+# The tests keep one connection to each host open (LabHost.cs). After a power cut it would hang instead of failing.
+shared_ssh() { echo "$LAB_STATE/ssh-$1"; }
+close_shared_ssh() { ssh -F /dev/null -o "ControlPath=$(shared_ssh "$1")" -O exit "$1" 2>/dev/null || true; }
 
 # A login, not a port: sshd answers before the host lets users in.
 ssh_answers() { ssh_to "$1" true 9>&- </dev/null >/dev/null 2>&1; }

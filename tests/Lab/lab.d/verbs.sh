@@ -92,9 +92,10 @@ make_credentials() {
 }
 
 verb_down() {
-    local ns
+    local host ns
     [ $# -eq 0 ] || [ "$*" = --purge ] || die "lab down: unknown option $*"
     take_lock
+    for host in $(lab_hosts); do close_shared_ssh "$host"; done
     end_cgroup
     for ns in /run/netns/"$LAB_NETNS"-infra*; do
         [ ! -e "$ns" ] || remove_netns "$(basename "$ns")"
@@ -129,6 +130,7 @@ verb_off() {
     need_host "${1:-}"
     take_lock
     host_is_on "$1" || { say "$1 is off"; return; }
+    close_shared_ssh "$1"
     "$(lab_driver)_off" "$1"
     try_for 60 host_is_off "$1" || die "$1 did not shut down within 60 s; lab cut $1 takes its power"
     end_cgroup "$1"
@@ -141,6 +143,7 @@ verb_cut() {
     take_lock
     unplug "$1"
     "$(lab_driver)_cut" "$1"
+    close_shared_ssh "$1"
     try_for 10 host_is_off "$1" || true
     end_cgroup "$1"
     say "$1 has lost its power"
@@ -250,7 +253,7 @@ verb_reset() {
         ip -n "$LAB_NETNS" link set "$(cable "$host")" up
     done
     for host in $(lab_hosts); do
-        { wait_for_ssh "$host" && LAB_USER=ubuntu ssh_to "$host" sudo -n /usr/lib/etcdha-lab/reset </dev/null; } &
+        { reset_host "$host" 2>/dev/null || { wait_for_ssh "$host" && reset_host "$host"; }; } &
         jobs+=($!)
     done
     for host in "${jobs[@]}"; do
@@ -258,3 +261,5 @@ verb_reset() {
     done
     say "the hosts are as before the procedure"
 }
+
+reset_host() { LAB_USER=ubuntu LAB_SSH_SOCKET=$(shared_ssh "$1") ssh_to "$1" sudo -n /usr/lib/etcdha-lab/reset </dev/null; }

@@ -55,6 +55,18 @@ internal sealed class ClusterWatch : IAsyncDisposable
         _log.Begin(wasCalm: true);
     }
 
+    /// <summary>Waits until the watch has seen something.</summary>
+    public async Task UntilAsync(Func<WatchReport, bool> isSeen)
+    {
+        for (long start = Stopwatch.GetTimestamp(); !isSeen(Seen()); await Task.Delay(Period).ConfigureAwait(false))
+        {
+            if (Stopwatch.GetElapsedTime(start) > LabSession.DefaultTimeout)
+            {
+                throw new TimeoutException($"The watch did not see the expected state: {Seen()}");
+            }
+        }
+    }
+
     /// <summary>What was seen until now.</summary>
     public WatchReport Seen() => _log.Report();
 

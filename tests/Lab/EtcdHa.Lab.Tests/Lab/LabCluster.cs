@@ -25,7 +25,7 @@ public sealed class LabCluster : IDisposable
             return;
         }
 
-        LabEnvironment.Lab("reset");
+        LabEnvironment.Reset();
         Hosts = LabEnvironment.Hosts();
         _folder = Directory.CreateTempSubdirectory("etcdha-lab-");
         try
@@ -59,7 +59,7 @@ public sealed class LabCluster : IDisposable
         if (_folder is not null)
         {
             _folder.Delete(recursive: true);
-            LabEnvironment.Lab("reset");
+            LabEnvironment.Reset();
         }
     }
 }

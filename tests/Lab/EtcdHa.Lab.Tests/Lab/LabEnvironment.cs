@@ -7,6 +7,8 @@ public static class LabEnvironment
 
     public static bool IsUp => Environment.GetEnvironmentVariable("ETCDHA_LAB") == "1";
 
+    internal static string State => Variable("ETCDHA_LAB_STATE");
+
     internal static string Key => Variable("ETCDHA_LAB_KEY");
 
     internal static string OperatorPassword => File.ReadAllText(Variable("ETCDHA_LAB_OPERATOR_PASSWORD_FILE")).Trim();
@@ -30,7 +32,16 @@ public static class LabEnvironment
     /// <summary>The same hosts by their IPv6 addresses.</summary>
     internal static IReadOnlyList<LabHost> Hosts6(int count = 3) => Hosts("ETCDHA_LAB_HOSTS6", count);
 
-    /// <summary>Runs one of the lab's commands: off, cut, on, reset.</summary>
+    /// <summary>Returns the hosts to their state before the procedure.</summary>
+    internal static void Reset()
+    {
+        Lab("reset");
+
+        // The next reset reuses these connections.
+        Parallel.ForEach(AllHosts(), host => host.Root("true"));
+    }
+
+    /// <summary>Runs one of the lab's commands: off, cut, on.</summary>
     internal static void Lab(params string[] arguments)
         => LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), arguments, null, TimeSpan.FromMinutes(5)).RequireSuccess();
 

@@ -28,13 +28,24 @@ internal sealed record LabHost(string Name, string Address)
         exit 1
         """;
 
+    /// <summary>The same host with a new SSH login for each script. Otherwise all scripts share one connection, because a login costs a
+    /// quarter of a second of CPU time.</summary>
+    public LabHost WithNewLogins => this with { SharesConnection = false };
+
+    private bool SharesConnection { get; init; } = true;
+
+    // The lab script closes the connection when the host goes down (close_shared_ssh in lab.d/hosts.sh).
+    private string[] Sharing => SharesConnection
+        ? ["-o", "ControlMaster=auto", "-o", "ControlPersist=120", "-o", $"ControlPath={LabEnvironment.State}/ssh-{Name}"]
+        : [];
+
     /// <summary>Runs a script as root and expects it to succeed.</summary>
     /// <returns>What it printed, without the last line end.</returns>
     public string Root(string script, int timeoutSec = 60) => TryRoot(script, timeoutSec).RequireSuccess().Output.TrimEnd('\n');
 
     /// <summary>Runs a script as root.</summary>
     public ProgramResult TryRoot(string script, int timeoutSec = 60) => LocalProgram.Run(
-        "ssh", ["-F", LabEnvironment.SshConfig, "-o", "ConnectTimeout=20", Name, "sudo -n sh -eu -s"], script + "\n", TimeSpan.FromSeconds(timeoutSec));
+        "ssh", ["-F", LabEnvironment.SshConfig, "-o", "ConnectTimeout=20", .. Sharing, Name, "sudo -n sh -eu -s"], script + "\n", TimeSpan.FromSeconds(timeoutSec));
 
     /// <summary>Waits until the kubelet has done what the manifest says, and etcd serves: it takes a moment to see a changed file.</summary>
     public void Settle() => Root(SettleScript, timeoutSec: 180);

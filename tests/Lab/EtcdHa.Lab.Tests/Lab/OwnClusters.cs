@@ -13,7 +13,7 @@ public sealed class OwnClusters : IDisposable
     /// <returns>A staging folder that is not there yet.</returns>
     internal string Reset()
     {
-        LabEnvironment.Lab("reset");
+        LabEnvironment.Reset();
         return Path.Combine(_folder!.FullName, Path.GetRandomFileName());
     }
 
@@ -23,7 +23,14 @@ public sealed class OwnClusters : IDisposable
         if (_folder is not null)
         {
             _folder.Delete(recursive: true);
-            LabEnvironment.Lab("reset");
+            LabEnvironment.Reset();
         }
     }
+}
+
+/// <summary>Hosts without a cluster, reset once for a class whose tests undo what they change.</summary>
+public sealed class EmptyHosts(OwnClusters clusters)
+{
+    /// <summary>A staging folder that does not exist.</summary>
+    internal string Staging { get; } = LabEnvironment.IsUp ? clusters.Reset() : "";
 }

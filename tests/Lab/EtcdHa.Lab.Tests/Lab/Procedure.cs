@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>The documented procedure, typed step by step, and what each step wrote.</summary>
@@ -39,8 +37,6 @@ internal sealed record Procedure
 
     public required IReadOnlyList<EtcdEndpointHealth> Health { get; init; }
 
-    public required TimeSpan Elapsed { get; init; }
-
     /// <summary>The topology that travelled to the end, with the token the staging folder keeps.</summary>
     public EtcdTopology Topology => Pods[0].Topology;
 
@@ -55,9 +51,7 @@ internal sealed record Procedure
         session.Set("staging", staging);
         session.Set("key", LabEnvironment.Key);
         session.Set("knownHosts", LabEnvironment.KnownHosts);
-        long start = Stopwatch.GetTimestamp();
         session.Run(Script.Replace("@TOPOLOGY@", topology, StringComparison.Ordinal), TimeSpan.FromMinutes(4)).RequireNoErrors();
-        TimeSpan elapsed = Stopwatch.GetElapsedTime(start);
         return new Procedure
         {
             Kubelets = session.Get<EtcdKubeletService>("kubelets"),
@@ -68,7 +62,6 @@ internal sealed record Procedure
             Checks = session.Get<EtcdFileCheck>("checks"),
             Pods = session.Get<EtcdStaticPod>("pods"),
             Health = session.Get<EtcdEndpointHealth>("health"),
-            Elapsed = elapsed,
         };
     }
 }

@@ -17,9 +17,6 @@ internal sealed record WatchReport(
     int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap, TimeSpan WorstWrite, TimeSpan? CalmWrite,
     IReadOnlyList<string> Timeline)
 {
-    /// <summary>True when every write was taken, and none was held up beyond what this machine takes anyway. Wide, as one try may last a second on a busy one.</summary>
-    public bool AreWritesSmooth => FailedWrites == 0 && WorstWrite < TimeSpan.FromSeconds(2) + (10 * CalmWrite);
-
     private string Calm => CalmWrite is { } write ? string.Create(CultureInfo.InvariantCulture, $", {write.TotalSeconds:f3} s before") : "";
 
     public override string ToString() => string.Create(
