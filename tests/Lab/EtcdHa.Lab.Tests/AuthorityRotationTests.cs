@@ -12,11 +12,154 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    // Five members on demand (-explicit on): it takes two minutes more.
-    [LabTheory]
-    [InlineData(3)]
-    [InlineData(5, Explicit = true)]
-    public async Task Fault37_A_rotation_whose_workstation_is_lost_in_the_first_pass_ends_on_another_one_and_no_write_fails(int members)
+    [LabFact]
+    public Task Fault37_A_rotation_whose_workstation_is_lost_in_the_first_pass_ends_on_another_one_and_no_write_fails()
+        => ResumeRotationAsync(members: 3);
+
+    [LabFact]
+    [Soak]
+    public Task Fault37_An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
+
+    [LabFact]
+    [Soak]
+    public void Fault13_A_cluster_whose_CA_has_ended_gets_another_one_and_keeps_its_data()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        string staging = Path.Combine(clusters.Reset(), "staging");
+        EtcdTopology topology = Procedure.Run(hosts, staging).Topology;
+        using var session = new LabSession();
+        session.Set("topology", topology);
+        session.Set("staging", staging);
+        string endpoint = $"https://{hosts[0].Address}:2379";
+        Etcdctl.Run(hosts[0], topology, endpoint, "put kept yes");
+        string authority = Path.Combine(staging, "pki/etcd/ca");
+        string ended = Reissued.By(staging, authority, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddMinutes(-1));
+        foreach (string file in Directory.EnumerateFiles(staging, "ca.crt", SearchOption.AllDirectories))
+        {
+            File.WriteAllText(file, ended);
+        }
+
+        Parallel.ForEach(hosts, host =>
+        {
+            host.Write("/etc/kubernetes/pki/etcd/ca.crt", ended);
+            host.Root("cd /etc/kubernetes/manifests; mv etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done; mv /root/etcd.yaml .; until pgrep -x etcd; do sleep 0.1; done");
+        });
+
+        ErrorRecord refused = Assert.Single(session.Run("$topology | Update-EtcdCertificate -StagingPath $staging").Errors);
+        Assert.Contains("Update-EtcdCertificateAuthority", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+
+        Assert.Equal(3, result.As<EtcdAuthorityUpdate>().Count());
+        Assert.Contains(result.Warnings, w => w.Contains("has ended", StringComparison.Ordinal));
+        Assert.Equal("kept\nyes", Etcdctl.Run(hosts[0], topology, endpoint, "get kept"));
+        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task Fault39_With_the_staging_folder_lost_after_the_second_pass_the_certificates_live_on_and_a_new_CA_takes_over()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        string folder = clusters.Reset();
+        string lost = Path.Combine(folder, "first");
+        using var session = new LabSession();
+        session.Set("topology", Procedure.Run(hosts, lost).Topology);
+        session.Set("lost", lost);
+        session.Set("staging", Path.Combine(folder, "second"));
+        session.Run("'Trust', 'Leaves' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Pass $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
+
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
+        Directory.Delete(lost, recursive: true);
+        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
+
+        Assert.Equal(9, result.RequireNoErrors().Output.Count);
+        Assert.Contains(result.Warnings, w => w.Contains("go on working without it", StringComparison.Ordinal));
+        Assert.True(watch.Seen().FailedWrites == 0, watch.Seen().ToString());
+        Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
+    {
+        const string Authority = "/etc/kubernetes/pki/etcd/ca";
+        const string Restart = "sleep 2; systemctl restart api-stand-in";
+        IReadOnlyList<LabHost> all = LabEnvironment.Hosts(5);
+        LabHost[] hosts = [.. all.Take(3)];
+        string staging = Path.Combine(clusters.Reset(), "staging");
+        using var session = new LabSession();
+        session.Set("topology", Procedure.Run(hosts, staging).Topology);
+        using var staged = StagedTopologyFile.WithControlPlane(staging, all[3], all[4]);
+        File.Delete(Path.Combine(staging, "pki/etcd/ca.key"));
+        string before = hosts[0].Root($"sha256sum {Authority}.*");
+        using IDisposable server = all[3].Plant(
+            "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+
+        Rotate("-Pass Trust").RequireNoErrors();
+        all[3].Root(Restart);
+        Rotate("-Pass Leaves").RequireNoErrors();
+
+        // The last pass reaches one host of the control plane, whose API server starts with the new CA alone, and fails at the other.
+        using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
+        {
+            Assert.NotEmpty(Rotate("-Pass Drop").Errors);
+        }
+
+        Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
+
+        ScriptResult keyless = RequireRefused("CertificateAuthorityKeyMissing");
+        Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has the old CA's key", StringComparison.Ordinal));
+        File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
+        RequireRefused("ApiServerNotRestarted");
+        all[3].Root(Restart);
+        Rotate("-Undo").RequireNoErrors();
+
+        Assert.Equal(before, hosts[0].Root($"sha256sum {Authority}.*"));
+        Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
+
+        ScriptResult Rotate(string how) => session.Run(
+            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false", Patience);
+
+        ScriptResult RequireRefused(string errorId)
+        {
+            ScriptResult result = Rotate("-Undo");
+            Assert.StartsWith(errorId + ",", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+            return result;
+        }
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task Killed_after_each_step_in_turn_a_rotation_ends_on_the_last_of_many_workstations_and_no_write_fails()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        string folder = clusters.Reset();
+        string staging = Path.Combine(folder, "0");
+        using var session = new LabSession();
+        session.Set("topology", Procedure.Run(hosts, staging).Topology);
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
+
+        int killed = 0;
+        while (LoseWorkstation(hosts, staging, "", 1, "Unchanged"))
+        {
+            string next = Path.Combine(folder, $"{++killed}");
+            WorkstationFiles.Copy(staging, next);
+            Directory.Delete(staging, recursive: true);
+            staging = next;
+            session.Set("staging", staging);
+            session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
+        }
+
+        // Each restart of the first and the third pass, and the second pass, which tells of all members at its end.
+        WatchReport seen = watch.Seen();
+        TestContext.Current.TestOutputHelper?.WriteLine($"killed {killed} times; {seen}");
+        Assert.InRange(killed, 7, 9);
+        Assert.True(seen is { MinHealthy: >= 2, FailedWrites: 0 }, seen.ToString());
+        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
+    }
+
+    private async Task ResumeRotationAsync(int members)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
         string folder = clusters.Reset();
@@ -71,149 +214,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
         Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
-        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-    }
-
-    // On demand, as it is tested with real etcds elsewhere.
-    [LabFact]
-    [Soak]
-    public void Fault13_A_cluster_whose_CA_has_ended_gets_another_one_and_keeps_its_data()
-    {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        string staging = Path.Combine(clusters.Reset(), "staging");
-        EtcdTopology topology = Procedure.Run(hosts, staging).Topology;
-        using var session = new LabSession();
-        session.Set("topology", topology);
-        session.Set("staging", staging);
-        string endpoint = $"https://{hosts[0].Address}:2379";
-        Etcdctl.Run(hosts[0], topology, endpoint, "put kept yes");
-        string authority = Path.Combine(staging, "pki/etcd/ca");
-        string ended = Reissued.By(staging, authority, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddMinutes(-1));
-        foreach (string file in Directory.EnumerateFiles(staging, "ca.crt", SearchOption.AllDirectories))
-        {
-            File.WriteAllText(file, ended);
-        }
-
-        Parallel.ForEach(hosts, host =>
-        {
-            host.Write("/etc/kubernetes/pki/etcd/ca.crt", ended);
-            host.Root("cd /etc/kubernetes/manifests; mv etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done; mv /root/etcd.yaml .; until pgrep -x etcd; do sleep 0.1; done");
-        });
-
-        ErrorRecord refused = Assert.Single(session.Run("$topology | Update-EtcdCertificate -StagingPath $staging").Errors);
-        Assert.Contains("Update-EtcdCertificateAuthority", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
-        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
-
-        Assert.Equal(3, result.As<EtcdAuthorityUpdate>().Count());
-        Assert.Contains(result.Warnings, w => w.Contains("has ended", StringComparison.Ordinal));
-        Assert.Equal("kept\nyes", Etcdctl.Run(hosts[0], topology, endpoint, "get kept"));
-        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-    }
-
-    // On demand: it takes two minutes.
-    [LabFact]
-    [Soak]
-    public async Task Fault39_With_the_staging_folder_lost_after_the_second_pass_the_certificates_live_on_and_a_new_CA_takes_over()
-    {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        string folder = clusters.Reset();
-        string lost = Path.Combine(folder, "first");
-        using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, lost).Topology);
-        session.Set("lost", lost);
-        session.Set("staging", Path.Combine(folder, "second"));
-        session.Run("'Trust', 'Leaves' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Pass $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
-
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
-        Directory.Delete(lost, recursive: true);
-        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
-
-        Assert.Equal(9, result.RequireNoErrors().Output.Count);
-        Assert.Contains(result.Warnings, w => w.Contains("go on working without it", StringComparison.Ordinal));
-        Assert.True(watch.Seen().FailedWrites == 0, watch.Seen().ToString());
-        Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
-    }
-
-    // On demand: it takes three minutes.
-    [LabFact]
-    [Soak]
-    public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
-    {
-        const string Authority = "/etc/kubernetes/pki/etcd/ca";
-        const string Restart = "sleep 2; systemctl restart api-stand-in";
-        IReadOnlyList<LabHost> all = LabEnvironment.Hosts(5);
-        LabHost[] hosts = [.. all.Take(3)];
-        string staging = Path.Combine(clusters.Reset(), "staging");
-        using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, staging).Topology);
-        using var staged = StagedTopologyFile.WithControlPlane(staging, all[3], all[4]);
-        File.Delete(Path.Combine(staging, "pki/etcd/ca.key"));
-        string before = hosts[0].Root($"sha256sum {Authority}.*");
-        using IDisposable server = all[3].Plant(
-            "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
-
-        Rotate("-Pass Trust").RequireNoErrors();
-        all[3].Root(Restart);
-        Rotate("-Pass Leaves").RequireNoErrors();
-
-        // The last pass reaches one host of the control plane, whose API server starts with the new CA alone, and fails at the other.
-        using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
-        {
-            Assert.NotEmpty(Rotate("-Pass Drop").Errors);
-        }
-
-        Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
-
-        ScriptResult keyless = RequireRefused("CertificateAuthorityKeyMissing");
-        Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has the old CA's key", StringComparison.Ordinal));
-        File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
-        RequireRefused("ApiServerNotRestarted");
-        all[3].Root(Restart);
-        Rotate("-Undo").RequireNoErrors();
-
-        Assert.Equal(before, hosts[0].Root($"sha256sum {Authority}.*"));
-        Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
-
-        ScriptResult Rotate(string how) => session.Run(
-            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false", Patience);
-
-        ScriptResult RequireRefused(string errorId)
-        {
-            ScriptResult result = Rotate("-Undo");
-            Assert.StartsWith(errorId + ",", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-            return result;
-        }
-    }
-
-    // On demand: it takes some minutes.
-    [LabFact]
-    [Soak]
-    public async Task Killed_after_each_step_in_turn_a_rotation_ends_on_the_last_of_many_workstations_and_no_write_fails()
-    {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        string folder = clusters.Reset();
-        string staging = Path.Combine(folder, "0");
-        using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, staging).Topology);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
-
-        int killed = 0;
-        while (LoseWorkstation(hosts, staging, "", 1, "Unchanged"))
-        {
-            string next = Path.Combine(folder, $"{++killed}");
-            WorkstationFiles.Copy(staging, next);
-            Directory.Delete(staging, recursive: true);
-            staging = next;
-            session.Set("staging", staging);
-            session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
-        }
-
-        // Each restart of the first and the third pass, and the second pass, which tells of all members at its end.
-        WatchReport seen = watch.Seen();
-        TestContext.Current.TestOutputHelper?.WriteLine($"killed {killed} times; {seen}");
-        Assert.InRange(killed, 7, 9);
-        Assert.True(seen is { MinHealthy: >= 2, FailedWrites: 0 }, seen.ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 

@@ -12,7 +12,6 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
 
     private static string Update => "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
 
-    // On demand: it takes two minutes, and the whole rotation is tested anyway.
     [LabFact]
     [Soak]
     public async Task In_the_middle_of_a_rotation_everything_tells_the_truth_and_it_is_taken_back_without_a_failed_write()

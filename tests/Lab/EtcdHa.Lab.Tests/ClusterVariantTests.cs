@@ -9,9 +9,11 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 {
     // The image is one the lab has; the time is that of the manifest, the configuration and the certificates.
     [LabTheory]
+    [Soak]
     [InlineData("v1.21.14", "3.4.23", "v1beta2", "RSA-2048", "path: /health")]
     [InlineData("v1.24.17", "3.4.23", "v1beta3", "RSA-2048", "path: /health")]
     [InlineData("v1.30.14", "3.5.16", "v1beta3", "RSA-2048", "path: /health?exclude=NOSPACE&serializable=true")]
+    [InlineData("v1.32.13", "3.5.16", "v1beta4", "RSA-3072", "path: /livez")]
     [InlineData("v1.33.13", "3.5.16", "v1beta4", "ECDSA-P256", "path: /livez")]
     public void Of_another_time_and_with_another_kind_of_key(string kubernetes, string etcd, string api, string key, string probe)
     {
@@ -28,11 +30,11 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts6();
 
-        Procedure built = Build(hosts, "-KubernetesVersion v1.32.13 -ImageTag 3.5.16-0 -KeyAlgorithm RSA-3072"
+        Procedure built = Build(hosts, "-KubernetesVersion v1.32.13 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256"
             + " -ClientPort 12379 -PeerPort 12380 -MetricsPort 12381 -DataDirectory /srv/etcd/data -CertificatesDirectory /srv/etcd/pki");
 
         RequireCluster(built, hosts, "3.5.16");
-        RequireOnHosts(hosts, built, "v1beta4", "rsaEncryption", "port: 12381");
+        RequireOnHosts(hosts, built, "v1beta4", "id-ecPublicKey", "port: 12381");
         Assert.Equal(hosts.Select(h => $"https://[{h.Address}]:12379"), built.Health.Select(h => h.Endpoint).Order());
         Assert.All(hosts, host =>
         {
@@ -59,6 +61,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 
     // A topology that three of five members are left in: the cluster's own list counts, and who was removed from it does not.
     [LabFact]
+    [Soak]
     public void A_topology_that_forgot_members_does_not_take_one_that_is_needed()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);

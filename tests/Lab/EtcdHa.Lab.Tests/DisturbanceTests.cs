@@ -9,37 +9,54 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     // Each command asks for a restart of every member it reaches, or for the end of one.
-    public static TheoryData<string, string[]> Losses { get; } = new()
-    {
-        {
-            "unplugged",
-            [
-                "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeoutSec 2",
-                "$changed | Get-EtcdPlan | Invoke-EtcdPlan -Confirm:$false -HealthTimeoutSec 2",
-                "$topology | Restart-EtcdMember -Confirm:$false -HealthTimeoutSec 2",
-            ]
-        },
-        {
-            "without its etcd ports",
-            [
-                "$changed | Install-EtcdCluster -SkipHostCheck -Force -HealthTimeoutSec 2",
-                "$otherKubelet | Install-EtcdKubeletService -HealthTimeoutSec 2",
-                "$topology | Uninstall-EtcdMember -Member infra0 -Confirm:$false -TimeoutSec 2",
-            ]
-        },
-    };
+    [LabFact]
+    public Task With_one_member_unplugged_no_command_takes_a_second() => RequireOthersUntouchedAsync(
+        Faults.Unplugged,
+        Cluster.Topology.GivingUpOn(Hosts[2]),
+        "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeoutSec 2",
+        "$changed | Get-EtcdPlan | Invoke-EtcdPlan -Confirm:$false -HealthTimeoutSec 2",
+        "$same | Restart-EtcdMember -Confirm:$false -HealthTimeoutSec 2");
 
-    [LabTheory]
-    [MemberData(nameof(Losses))]
-    public async Task With_one_member_lost_no_command_takes_a_second(string loss, string[] commands)
+    [LabFact]
+    [Soak]
+    public Task With_the_etcd_ports_of_one_member_closed_no_command_takes_a_second() => RequireOthersUntouchedAsync(
+        Faults.WithoutEtcdPorts,
+        Cluster.Topology,
+        "$changed | Install-EtcdCluster -SkipHostCheck -Force -HealthTimeoutSec 2",
+        "$otherKubelet | Install-EtcdKubeletService -HealthTimeoutSec 2",
+        "$same | Uninstall-EtcdMember -Member infra0 -Confirm:$false -TimeoutSec 2");
+
+    [LabFact]
+    public async Task Of_two_workstations_that_restart_members_at_once_one_waits_or_is_refused()
     {
-        Session.Set("changed", WithSnapshots("3"));
-        Session.Set("otherKubelet", Cluster.Topology with { Kubelet = new() { ConfigPath = "/etc/kubernetes/another.yaml" } });
+        string other = Path.Combine(Cluster.Folder, Path.GetRandomFileName());
+        WorkstationFiles.Copy(Cluster.Staging, other);
+        using var second = new LabSession();
+        second.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("max-snapshots", "4")] });
+        second.Set("staging", other);
+        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+
+        Task<ScriptResult> theirs = Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", Patience));
+        ScriptResult ours = Run("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", Patience);
+        ScriptResult[] both = [ours, await theirs];
+
+        Assert.True(watch.Seen() is { MinHealthy: >= 2, MinProcesses: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.Contains(both, result => result.Errors.Count == 0);
+        Assert.All(both.SelectMany(r => r.Errors), e => Assert.StartsWith("HostLocked,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
+        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
+    }
+
+    private async Task RequireOthersUntouchedAsync(Func<LabHost, IDisposable> loss, EtcdTopology topology, params string[] commands)
+    {
+        Session.Set("same", topology);
+        Session.Set("changed", topology with { ExtraArgs = [new EtcdNameValue("max-snapshots", "3")] });
+        Session.Set("otherKubelet", topology with { Kubelet = new() { ConfigPath = "/etc/kubernetes/another.yaml" } });
         Run("$PSDefaultParameterValues = @{ '*-Etcd*:StagingPath' = $staging }");
         string[] before = [Etcd(Hosts[0]), Etcd(Hosts[1])];
-        using (loss == "unplugged" ? Faults.Unplugged(Hosts[2]) : Faults.WithoutEtcdPorts(Hosts[2]))
+        using (loss(Hosts[2]))
         {
-            await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+            // The lost member may have been the leader.
+            Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -Member infra0, infra1 -Wait -Quiet"));
             await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             foreach (string command in commands)
             {
@@ -56,27 +73,5 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         Run("$topology | Install-EtcdCluster -SkipHostCheck -Force", Patience).RequireNoErrors();
     }
 
-    [LabFact]
-    public async Task Of_two_workstations_that_restart_members_at_once_one_waits_or_is_refused()
-    {
-        string other = Path.Combine(Cluster.Folder, Path.GetRandomFileName());
-        WorkstationFiles.Copy(Cluster.Staging, other);
-        using var second = new LabSession();
-        second.Set("changed", WithSnapshots("4"));
-        second.Set("staging", other);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
-
-        Task<ScriptResult> theirs = Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", Patience));
-        ScriptResult ours = Run("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", Patience);
-        ScriptResult[] both = [ours, await theirs];
-
-        Assert.True(watch.Seen() is { MinHealthy: >= 2, MinProcesses: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
-        Assert.Contains(both, result => result.Errors.Count == 0);
-        Assert.All(both.SelectMany(r => r.Errors), e => Assert.StartsWith("HostLocked,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
-        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
-    }
-
     private static string Etcd(LabHost host) => host.Root("pgrep -x etcd");
-
-    private EtcdTopology WithSnapshots(string count) => Cluster.Topology with { ExtraArgs = [new EtcdNameValue("max-snapshots", count)] };
 }

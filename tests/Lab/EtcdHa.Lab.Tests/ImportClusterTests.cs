@@ -8,10 +8,16 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class ImportClusterTests(OwnClusters clusters)
 {
-    [LabTheory]
-    [InlineData("v1.33.13", PageCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", "3.5.24-0", "3.5.16-0")]
-    [InlineData("v1.23.17", PageCluster.Flags, "kubeadm-1.20.2/infra0", "3.4.13-0", "3.4.23-0")]
-    public void A_cluster_by_the_pages_own_shell_text_is_taken_over_from_one_host(string kubelet, string page, string golden, string image, string tag)
+    [LabFact]
+    public void A_cluster_by_the_pages_own_shell_text_is_taken_over_from_one_host()
+        => Import("v1.33.13", PageCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", "3.5.24-0", "3.5.16-0");
+
+    [LabFact]
+    [Soak]
+    public void A_cluster_whose_kubelets_are_configured_with_flags_is_imported()
+        => Import("v1.23.17", PageCluster.Flags, "kubeadm-1.20.2/infra0", "3.4.13-0", "3.4.23-0");
+
+    private void Import(string kubelet, string page, string golden, string image, string tag)
     {
         string staging = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

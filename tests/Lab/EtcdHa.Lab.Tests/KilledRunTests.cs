@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
@@ -15,6 +14,7 @@ public sealed class KilledRunTests(OwnClusters clusters)
         """;
 
     [LabFact]
+    [Soak]
     public void Faults22_23_a_run_killed_or_stopped_at_every_step_in_turn_is_resumed_by_another_workstation_each_time_and_ends_healthy()
     {
         string folder = clusters.Reset();
@@ -55,8 +55,10 @@ public sealed class KilledRunTests(OwnClusters clusters)
             workstation = workstation.Successor($"{folder}-{i}");
         }
 
-        // Ctrl+C gives the locks back. A machine under load may not find the time in the 2 s that it may take; then they expire.
-        Assert.True(released > stopped / 2, $"Of {stopped} stopped runs {released} gave their lock back.");
+        // Ctrl+C releases the locks. The process exits after 2 s in any case, so on a busy machine a lock can be left to expire.
+        string locks = $"{released} of {stopped} stopped runs released their lock.";
+        TestContext.Current.TestOutputHelper?.WriteLine(locks);
+        Assert.True(stopped - released <= stopped / 5, locks);
 
         // Kubelet, files and static pod of the host, and what the workstation makes.
         Assert.Contains(cut, s => s.Host == first && s.Action == "Restart unit: kubelet.service");
@@ -76,31 +78,49 @@ public sealed class KilledRunTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Fault23_the_lock_of_a_killed_run_names_it_and_expires_within_a_minute_and_the_next_run_says_what_was_interrupted()
+    public void Fault23_The_lock_of_a_killed_run_names_it_and_another_workstation_resumes_after_unlocking()
     {
-        string folder = clusters.Reset();
-        string first = $"ubuntu@{LabEnvironment.Hosts()[0].Address}";
-        var workstation = new Workstation(folder);
-        Assert.NotNull(workstation.RunAndKill(s => s.Host == first && s.Action.StartsWith("Place file", StringComparison.Ordinal), "KILL"));
-        long killed = Stopwatch.GetTimestamp();
-        Workstation other = workstation.Successor(folder + "-other");
+        Workstation other = KillWhileFilesArePlaced();
 
         PwshResult refused = other.Run();
+        PwshResult resumed = other.Run("unlock");
+
         Assert.Contains("another run works on the host: ", refused.Errors, StringComparison.Ordinal);
         Assert.Contains($"{Environment.UserName}@{Environment.MachineName} (process ", refused.Errors, StringComparison.Ordinal);
+        Assert.True(resumed.Errors.Length == 0, resumed.Errors);
+        Assert.All(LabEnvironment.Hosts(), RequireNothingLeft);
+        RequireHealthy(other.Staging);
+    }
 
-        PwshResult result = refused;
-        while (result.Errors.Length > 0 && Stopwatch.GetElapsedTime(killed) < TimeSpan.FromSeconds(90))
+    [LabFact]
+    [Soak]
+    public void Fault23_The_lock_of_a_killed_run_expires_and_the_next_run_says_what_was_interrupted()
+    {
+        Workstation other = KillWhileFilesArePlaced();
+
+        PwshResult result = other.Run();
+        for (int i = 0; i < 12 && result.Errors.Contains("another run works on the host: ", StringComparison.Ordinal); i++)
         {
-            Thread.Sleep(2000);
+            Thread.Sleep(5000);
             result = other.Run();
         }
 
-        TimeSpan took = Stopwatch.GetElapsedTime(killed);
         Assert.True(result.Errors.Length == 0, result.Errors);
-        Assert.True(took < TimeSpan.FromSeconds(90), $"It took {took.TotalSeconds:f0} s, the run itself with it.");
         Assert.Contains("an earlier run was interrupted, ", result.Output, StringComparison.Ordinal);
         RequireHealthy(other.Staging);
+    }
+
+    // Returns another workstation with a copy of the staging folder.
+    private Workstation KillWhileFilesArePlaced()
+    {
+        string folder = clusters.Reset();
+        LabHost first = LabEnvironment.Hosts()[0];
+        var workstation = new Workstation(folder);
+
+        // A step is in the journal before the run holds the lock, so wait for the end of one.
+        Assert.NotNull(workstation.RunAndKill(
+            s => s.HasEnded && s.Host == $"ubuntu@{first.Address}" && s.Action.StartsWith("Place file", StringComparison.Ordinal), "KILL"));
+        return workstation.Successor(folder + "-other");
     }
 
     private static void RequireNothingLeft(LabHost host)

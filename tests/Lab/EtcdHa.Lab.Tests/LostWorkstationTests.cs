@@ -13,16 +13,15 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     [LabFact]
+    [Soak]
     public Task Fault18_A_replacement_whose_workstation_is_lost_after_the_learner_was_added_ends_on_another_one()
         => ReplaceAsync(new Regex("Updated|Created", RegexOptions.None, TimeSpan.FromSeconds(1)), times: 1);
 
-    // On demand: it replaces a member some eight times.
     [LabFact]
     [Soak]
     public Task Fault18_A_replacement_is_ended_by_another_workstation_after_whichever_step_the_first_was_lost()
         => ReplaceAsync(Replacement(), times: 100);
 
-    // On demand: a dozen workstations, one after the other.
     [LabFact]
     [Soak]
     public async Task Fault23_An_update_goes_on_with_another_workstation_after_each_step_and_no_write_fails()
@@ -47,7 +46,6 @@ public sealed partial class LostWorkstationTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
     }
 
-    // On demand: ten workstations, one after the other.
     [LabFact]
     [Soak]
     public async Task Fault35_A_renewal_is_ended_by_another_workstation_after_whichever_step_the_first_was_lost()

@@ -10,6 +10,25 @@ public sealed class MembershipTests(OwnClusters clusters)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     [LabFact]
+    public async Task A_member_is_added_and_another_is_removed_and_no_write_fails()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
+        using LabSession session = Begin(hosts.Take(3), out string staging);
+        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
+
+        EtcdMembershipChange joined = Change(session, $"Add-EtcdMember infra3={hosts[3].Address}");
+        EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member infra1");
+
+        Assert.Equal((EtcdMembershipStatus.Joined, 4, 4), (joined.Status, joined.Voters, joined.Serving));
+        Assert.Equal((EtcdMembershipStatus.Left, 3, 3), (left.Status, left.Voters, left.Serving));
+        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.Equal(["infra0", "infra2", "infra3"], left.Topology.Members.Select(m => m.Name));
+        hosts[1].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
+        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
+    }
+
+    [LabFact]
+    [Soak]
     public async Task A_cluster_grows_from_one_member_to_three_to_five_and_shrinks_to_three_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
@@ -78,6 +97,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Soak]
     public async Task Fault56_A_member_gets_another_address_that_all_reach_and_another_name_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -109,7 +129,6 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // On demand: a host without power is waited for.
     [LabFact]
     [Soak]
     public async Task Fault18_A_host_that_was_cut_is_replaced_by_itself_wiped_or_by_another_and_no_write_fails()
@@ -145,7 +164,6 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // On demand: it waits until the member had its time.
     [LabFact]
     [Soak]
     public async Task Fault20_A_learner_that_never_starts_is_taken_out_again_and_the_next_one_joins()
@@ -168,7 +186,6 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
     }
 
-    // On demand: a cluster of its own.
     [LabFact]
     [Soak]
     public async Task Fault51_A_learner_that_somebody_started_with_a_wrong_initial_cluster_is_told_and_repaired()
@@ -194,7 +211,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
     }
 
-    // On demand: five members. All three of the topology serve, and none of them can be missed.
+    // All three of the topology serve, and none of them can be missed.
     [LabFact]
     [Soak]
     public async Task With_five_voters_for_a_topology_of_three_and_the_other_two_down_no_member_is_disturbed()
@@ -216,7 +233,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0, MinProcesses: 5 }, watch.Seen().ToString());
     }
 
-    // On demand: a cluster of its own, whose members hang in turn for longer than an election takes.
+    // The members hang in turn for longer than an election takes.
     [LabFact]
     [Soak]
     public void Fault45_While_one_leader_after_the_other_hangs_no_member_is_restarted()
@@ -240,7 +257,6 @@ public sealed class MembershipTests(OwnClusters clusters)
         session.Run("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
     }
 
-    // On demand: a cluster of its own.
     [LabFact]
     [Soak]
     public async Task Fault80_Members_that_compact_all_the_time_under_a_writer_are_never_said_to_differ()
@@ -257,7 +273,6 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.All(rows, r => Assert.True(r.State is EtcdDataState.Same or EtcdDataState.Unknown, r.Finding));
     }
 
-    // On demand: 200 MB through a way of 4 MB/s take a minute or two.
     [LabFact]
     [Soak]
     public async Task Fault52_A_learner_on_a_slow_way_votes_only_once_it_has_the_data()
@@ -282,7 +297,6 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
     }
 
-    // A cluster of its own, whose etcds look for such data often: two minutes.
     [LabFact]
     [Soak]
     public void Fault79_A_member_with_other_data_gets_the_others_and_the_alarm_is_cleared()

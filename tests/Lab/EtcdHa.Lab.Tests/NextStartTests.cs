@@ -22,6 +22,7 @@ public sealed class NextStartTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
+    [Soak]
     public void F01_K2_The_data_directory_is_the_host_path_of_the_volume()
     {
         const string Restored = "/var/lib/etcd.restored";

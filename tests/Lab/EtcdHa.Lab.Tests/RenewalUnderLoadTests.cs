@@ -6,7 +6,6 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class RenewalUnderLoadTests(OwnClusters clusters)
 {
-    // On demand: the shared cluster is renewed under a writer anyway.
     [LabTheory]
     [Soak]
     [InlineData(3)]

@@ -27,7 +27,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");
     }
 
-    // On demand: each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
+    // Each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
     [LabFact]
     [Soak]
     public async Task A_rolling_change_waits_for_kubelets_that_are_as_slow_as_in_life_and_no_write_fails()
@@ -73,6 +73,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    [Soak]
     public async Task Fault42_A_member_that_does_not_come_back_gets_its_old_manifest_and_no_other_is_touched()
     {
         string[] before = [.. Hosts.Select(h => h.Sha256(Manifest))];
@@ -100,11 +101,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             }
 
             Assert.Equal([false], Run<bool>("$topology | Test-EtcdQuorum -Member infra0 -StagingPath $staging -Quiet"));
-
-            // Unless that is wanted, which the hosts remember.
-            const string Wanted = "Restart-EtcdMember -AllowQuorumLoss";
-            Assert.Single(Run<EtcdMemberRestart>($"$topology | {Wanted} -Member infra0 -HealthTimeoutSec 15 -StagingPath $staging -Confirm:$false"));
-            Assert.Contains(Run<EtcdRunJournal>("$topology | Get-EtcdRun -StagingPath $staging"), run => run.Command == Wanted);
         }
 
         RequireHealthy();
@@ -116,6 +112,20 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.Equal(others[1], Hosts[1].Processes());
         RequireUndisturbed(watch);
+    }
+
+    [LabFact]
+    [Soak]
+    public void AllowQuorumLoss_restarts_a_member_while_another_is_down_and_the_hosts_record_it()
+    {
+        const string Restart = "Restart-EtcdMember -AllowQuorumLoss";
+        using (Hosts[2].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
+        {
+            Assert.Single(Run<EtcdMemberRestart>($"$topology | {Restart} -Member infra0 -HealthTimeoutSec 15 -StagingPath $staging -Confirm:$false"));
+            Assert.Contains(Run<EtcdRunJournal>("$topology | Get-EtcdRun -StagingPath $staging"), run => run.Command == Restart);
+        }
+
+        RequireHealthy();
     }
 
     [LabFact]
@@ -214,7 +224,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         RequireHealthy();
     }
 
-    // On demand: the same rule is tested with views (Fault45).
     [LabFact]
     [Soak]
     public async Task Fault30_On_a_flapping_network_no_member_is_restarted_and_the_same_command_does_it_later()

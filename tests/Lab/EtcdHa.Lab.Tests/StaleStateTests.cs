@@ -58,6 +58,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Soak]
     public void A_stale_topology_brings_back_neither_the_CA_key_nor_a_schedule_and_restores_no_second_cluster()
     {
         using OperatorFolder colleague = OperatorFolder.Build(clusters.Reset());

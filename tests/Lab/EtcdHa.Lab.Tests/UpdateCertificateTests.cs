@@ -52,7 +52,6 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         Assert.Equal(processes, Processes());
     }
 
-    // These two on demand, as they are tested with a real etcd elsewhere.
     [LabFact]
     [Soak]
     public void Fault34_With_an_expired_peer_certificate_a_healthy_member_is_not_restarted_before_it_is_renewed()

@@ -38,7 +38,6 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal(2, Directory.GetFiles(staging, "snapshot-*.db").Length);
     }
 
-    // On demand: a minute each.
     [LabTheory]
     [Soak]
     [InlineData("3.5.16", "3.5.30")]
@@ -61,7 +60,6 @@ public sealed class UpdateTests(OwnClusters clusters)
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
     }
 
-    // On demand: a cluster of its own, updated in part.
     [LabFact]
     [Soak]
     public void Faults59_60_An_unknown_argument_bars_the_way_and_a_member_that_is_behind_stands_first_on_it()
@@ -83,7 +81,6 @@ public sealed class UpdateTests(OwnClusters clusters)
             .As<EtcdUpdateCheck>().First(c => c.Check == kind).Finding;
     }
 
-    // 40 s; what of it is not Fault63's needs no host.
     [LabFact]
     [Soak]
     public async Task Fault61_A_patch_and_then_another_manifest_once_all_hosts_have_the_same_image_and_no_write_fails()
@@ -109,7 +106,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // Two minutes: a member that does not come back is waited for. etcd 3.5 ends at a logger that 3.4 has.
+    // etcd 3.5 ends at a logger that 3.4 has.
     [LabFact]
     [Soak]
     public async Task Fault62_A_member_whose_new_etcd_does_not_start_pauses_the_update_and_it_goes_on_or_back()
@@ -145,7 +142,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2 }, watch.Seen().ToString());
     }
 
-    // Two minutes each. Debian has no etcd 3.6, and no 3.5 from which it may follow: 3.5.30 stands for them, so that the update ends before 3.6.
+    // Debian has no etcd 3.6, and no 3.5 from which it may follow: 3.5.30 stands for them, so that the update ends before 3.6.
     [LabTheory]
     [Soak]
     [InlineData(false)]

@@ -2,7 +2,7 @@ using System.Management.Automation;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>The base of the tests of Ctrl+C. Each test blocks a command for ten minutes or more, so only the stop request can end it.</summary>
+/// <summary>The base of the tests of Ctrl+C. Each test blocks a command for longer than the test waits, so only the stop request can end it.</summary>
 public abstract class StopTest(LabCluster cluster) : LabTest(cluster)
 {
     internal LabHost Host => Hosts[1];
