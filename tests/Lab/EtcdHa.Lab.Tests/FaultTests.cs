@@ -107,7 +107,7 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (fault(Host))
         {
-            Assert.Equal(hasSsh, Host.WithNewLogins.TryRoot("true").ExitCode == 0);
+            Assert.Equal(hasSsh, Host.AcceptsLogin(timeoutSec: hasSsh ? 20 : 2));
             int writes = watch.Seen().Writes;
             await watch.UntilAsync(now => now.MinHealthy <= healthy && now.MostOnOneHost >= processes && now.Writes > writes + 10);
         }

@@ -47,6 +47,10 @@ internal sealed record LabHost(string Name, string Address)
     public ProgramResult TryRoot(string script, int timeoutSec = 60) => LocalProgram.Run(
         "ssh", ["-F", LabEnvironment.SshConfig, "-o", "ConnectTimeout=20", .. Sharing, Name, "sudo -n sh -eu -s"], script + "\n", TimeSpan.FromSeconds(timeoutSec));
 
+    /// <summary>Whether a new SSH login succeeds.</summary>
+    public bool AcceptsLogin(int timeoutSec) => LocalProgram.Run(
+        "ssh", ["-F", LabEnvironment.SshConfig, "-o", $"ConnectTimeout={timeoutSec}", Name, "true"], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
+
     /// <summary>Waits until the kubelet has done what the manifest says, and etcd serves: it takes a moment to see a changed file.</summary>
     public void Settle() => Root(SettleScript, timeoutSec: 180);
 
