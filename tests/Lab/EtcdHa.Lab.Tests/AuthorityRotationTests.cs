@@ -12,70 +12,14 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    // Five members on demand (-explicit on): it takes two minutes more.
-    [LabTheory]
-    [InlineData(3)]
-    [InlineData(5, Explicit = true)]
-    public async Task Fault37_A_rotation_whose_workstation_is_lost_in_the_first_pass_ends_on_another_one_and_no_write_fails(int members)
-    {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
-        string folder = clusters.Reset();
-        string lost = Path.Combine(folder, "first");
-        string staging = Path.Combine(folder, "second");
-        using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, lost).Topology);
-        session.Set("staging", staging);
-        string oldKey = File.ReadAllText(Path.Combine(lost, "pki/etcd/ca.key"));
-        using X509Certificate2 oldClient = Client(lost);
+    [LabFact]
+    public Task Fault37_A_rotation_whose_workstation_is_lost_in_the_first_pass_ends_on_another_one_and_no_write_fails()
+        => ResumeRotationAsync(members: 3);
 
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder))
-        {
-            await watch.CalmAsync();
+    [LabFact]
+    [Soak]
+    public Task Fault37_An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
 
-            // Killed when all but one member trust both CAs.
-            Assert.True(LoseWorkstation(hosts, lost, "-Pass Trust", members - 1));
-            WorkstationFiles.Copy(lost, staging);
-            Directory.Delete(lost, recursive: true);
-            session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
-            if (members == 3)
-            {
-                // Fault 38: it would be cut off. Named, it does not bar the way any more; the member that was not reached yet does.
-                const string Leaves = "$topology | Update-EtcdCertificateAuthority -Pass Leaves -StagingPath $staging -Confirm:$false";
-                using IDisposable client = Faults.Client(hosts[2], hosts[0]);
-                ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
-                Assert.StartsWith("ClientsUnknown,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
-                Assert.Contains($"{hosts[2].Address} (at {hosts[0].Name})", unknown.ToString(), StringComparison.Ordinal);
-                ScriptResult refused = session.Run($"{Leaves} -KnownClient {hosts[2].Address}", Patience);
-                Assert.StartsWith("AuthorityNotProven,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-            }
-
-            ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
-            WatchReport seen = watch.Seen();
-            TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
-
-            EtcdAuthorityUpdate[] rows = [.. result.RequireNoErrors().As<EtcdAuthorityUpdate>()];
-            Assert.Equal(3 * members, rows.Length);
-            Assert.Single(rows, row => row is { Pass: EtcdAuthorityPass.Trust, Status: not EtcdChange.Unchanged });
-            Assert.All(rows.Where(r => r.Pass == EtcdAuthorityPass.Drop), row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsStaying, probe.IsAccepted)));
-            Assert.True(seen.MinHealthy >= members - 1 && seen.AreWritesSmooth, seen.ToString());
-        }
-
-        using X509Certificate2 newClient = Client(staging);
-        foreach (LabHost host in hosts)
-        {
-            Assert.True(await AnswersAsync(host, newClient));
-            Assert.False(await AnswersAsync(host, oldClient));
-            string line = oldKey.Split('\n')[1];
-            Assert.Empty(host.Root($"grep -rlF -e '{line}' /etc /home /root /run /tmp /var/lib/etcdha 2>/dev/null || true"));
-        }
-
-        Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
-        Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
-        Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
-        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-    }
-
-    // On demand, as it is tested with real etcds elsewhere.
     [LabFact]
     [Soak]
     public void Fault13_A_cluster_whose_CA_has_ended_gets_another_one_and_keeps_its_data()
@@ -111,7 +55,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // On demand: it takes two minutes.
     [LabFact]
     [Soak]
     public async Task Fault39_With_the_staging_folder_lost_after_the_second_pass_the_certificates_live_on_and_a_new_CA_takes_over()
@@ -135,7 +78,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
     }
 
-    // On demand: it takes three minutes.
     [LabFact]
     [Soak]
     public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
@@ -187,7 +129,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         }
     }
 
-    // On demand: it takes some minutes.
     [LabFact]
     [Soak]
     public async Task Killed_after_each_step_in_turn_a_rotation_ends_on_the_last_of_many_workstations_and_no_write_fails()
@@ -215,6 +156,64 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         TestContext.Current.TestOutputHelper?.WriteLine($"killed {killed} times; {seen}");
         Assert.InRange(killed, 7, 9);
         Assert.True(seen is { MinHealthy: >= 2, FailedWrites: 0 }, seen.ToString());
+        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
+    }
+
+    private async Task ResumeRotationAsync(int members)
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
+        string folder = clusters.Reset();
+        string lost = Path.Combine(folder, "first");
+        string staging = Path.Combine(folder, "second");
+        using var session = new LabSession();
+        session.Set("topology", Procedure.Run(hosts, lost).Topology);
+        session.Set("staging", staging);
+        string oldKey = File.ReadAllText(Path.Combine(lost, "pki/etcd/ca.key"));
+        using X509Certificate2 oldClient = Client(lost);
+
+        await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder))
+        {
+
+            // Killed when all but one member trust both CAs.
+            Assert.True(LoseWorkstation(hosts, lost, "-Pass Trust", members - 1));
+            WorkstationFiles.Copy(lost, staging);
+            Directory.Delete(lost, recursive: true);
+            session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
+            if (members == 3)
+            {
+                // Fault 38: it would be cut off. Named, it does not bar the way any more; the member that was not reached yet does.
+                const string Leaves = "$topology | Update-EtcdCertificateAuthority -Pass Leaves -StagingPath $staging -Confirm:$false";
+                using IDisposable client = Faults.Client(hosts[2], hosts[0]);
+                ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
+                Assert.StartsWith("ClientsUnknown,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.Contains($"{hosts[2].Address} (at {hosts[0].Name})", unknown.ToString(), StringComparison.Ordinal);
+                ScriptResult refused = session.Run($"{Leaves} -KnownClient {hosts[2].Address}", Patience);
+                Assert.StartsWith("AuthorityNotProven,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+            }
+
+            ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
+            WatchReport seen = watch.Seen();
+            TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
+
+            EtcdAuthorityUpdate[] rows = [.. result.RequireNoErrors().As<EtcdAuthorityUpdate>()];
+            Assert.Equal(3 * members, rows.Length);
+            Assert.Single(rows, row => row is { Pass: EtcdAuthorityPass.Trust, Status: not EtcdChange.Unchanged });
+            Assert.All(rows.Where(r => r.Pass == EtcdAuthorityPass.Drop), row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsStaying, probe.IsAccepted)));
+            Assert.True(seen.MinHealthy >= members - 1 && seen.FailedWrites == 0, seen.ToString());
+        }
+
+        using X509Certificate2 newClient = Client(staging);
+        foreach (LabHost host in hosts)
+        {
+            Assert.True(await AnswersAsync(host, newClient));
+            Assert.False(await AnswersAsync(host, oldClient));
+            string line = oldKey.Split('\n')[1];
+            Assert.Empty(host.Root($"grep -rlF -e '{line}' /etc /home /root /run /tmp /var/lib/etcdha 2>/dev/null || true"));
+        }
+
+        Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
+        Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
+        Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 

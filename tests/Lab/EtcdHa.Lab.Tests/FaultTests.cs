@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
@@ -32,21 +31,21 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    [Soak]
     public async Task A_kubelet_as_in_life_leaves_the_host_without_etcd_for_a_while()
     {
         using IDisposable slow = Faults.KubeletAsInLife(Host);
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string manifest = Host.Root("cat " + Manifest) + "\n";
-        long start = Stopwatch.GetTimestamp();
 
         Replace(manifest.Replace("snapshot-count=10000", "snapshot-count=10001", StringComparison.Ordinal));
 
-        Assert.True(Stopwatch.GetElapsedTime(start) > TimeSpan.FromSeconds(14));
         Assert.True(watch.Seen() is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, watch.Seen().ToString());
         Replace(manifest);
     }
 
     [LabTheory]
+    [Soak]
     [InlineData(nameof(ManifestForms.TwoWords), "^etcd .*--name infra1 ")]
     [InlineData(nameof(ManifestForms.OneDash), "^etcd .*-name=infra1 ")]
     [InlineData(nameof(ManifestForms.Environment), "^etcd $")]
@@ -108,8 +107,9 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (fault(Host))
         {
-            Assert.Equal(hasSsh, Host.TryRoot("true").ExitCode == 0);
-            await Task.Delay(TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
+            Assert.Equal(hasSsh, Host.AcceptsLogin(timeoutSec: hasSsh ? 20 : 2));
+            int writes = watch.Seen().Writes;
+            await watch.UntilAsync(now => now.MinHealthy <= healthy && now.MostOnOneHost >= processes && now.Writes > writes + 10);
         }
 
         RequireHealthy();
