@@ -139,6 +139,14 @@ function New-PesterJob {
     @{ Name = $Name; Command = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" }) + $PowerShell + $script + $Argument + '-ResultPath' }
 }
 
+# The core of the acceptance tests on an older PowerShell.
+function New-OlderPowerShellJob {
+    param([string] $Version, [string[]] $Argument = @())
+    try { $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell" }
+    catch { return @{ Name = "acceptance-$Version"; Skip = "$_" } }
+    New-PesterJob "acceptance-$Version" $program ($Argument + '-Core', '-PowerShellVersion', $Version)
+}
+
 # Lab tests in several jobs, so that both labs finish at about the same time.
 function Split-LabJob {
     param([string] $Name, [string] $Option, [string[]] $Value, [int] $Count, [string[]] $Filter)
@@ -200,10 +208,13 @@ function New-SoakJob {
     foreach ($project in $core, $cmdlets | Where-Object { $byProject[$_] }) {
         (New-XunitJob "soak-$project" $project ($byProject[$project] | ForEach-Object { '-method', $_ })) + @{ Outside = $true }
     }
+    if ($byProject['Acceptance']) { New-PesterJob soak-acceptance $pwsh '-Soak' }
 }
 
+# The Pester tests with the tag Soak count as one test.
 function Find-SoakTest {
     $core, $cmdlets, $inLab | ForEach-Object { Find-Test $_ methods '-trait', 'tier=soak' }
+    'Acceptance'
 }
 
 function Invoke-Unit {
@@ -226,11 +237,8 @@ function Invoke-Test {
         New-SoakJob $share.Tests -LabJobCount 2
         New-PesterJob acceptance $pwsh
         Split-LabJob own-cluster -Option '-class' -Value (Find-Test $inLab classes ($short + '-trait-', 'cluster=shared', '-class-', $real)) -Count 6 -Filter $short
-        if (Test-LabPossible) {
-            $install = "$root/tests/Acceptance/Install-PowerShell.ps1"
-            New-PesterJob acceptance-7.4-tls1.2 (& $install -Version 7.4 -Destination "$root/output/pwsh-7.4") '-Core', '-Tls12'
-            New-PesterJob acceptance-7.5 (& $install -Version 7.5 -Destination "$root/output/pwsh-7.5") '-Core'
-        }
+        New-OlderPowerShellJob 7.4 '-Tls12'
+        New-OlderPowerShellJob 7.5
     )
     Complete-Test (Invoke-OnLab -Local ($core, $cmdlets | ForEach-Object { New-XunitJob $_ $_ $short }) -OnHosts $onHosts)
 }

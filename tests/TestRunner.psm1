@@ -21,7 +21,7 @@ Runs jobs on a number of workers. Each worker takes the next job when it is free
 
 .PARAMETER Job
 Hash tables. Name: unique, and valid as a file name. Command: the program and its arguments, to which the path of the JUnit report
-is appended. Outside: true if the job must not get the worker's prefix.
+is appended. Outside: true if the job must not get the worker's prefix. Skip: the reason why the job cannot run.
 
 .PARAMETER Worker
 Hash tables. Prefix: what the worker puts before each command, such as "lab exec".
@@ -34,7 +34,8 @@ One result for each test: Job, Class, Name, Outcome (Passed, Failed or Skipped),
 #>
 function Invoke-TestJob {
     param([hashtable[]] $Job, [hashtable[]] $Worker, [string] $ResultPath)
-    $queue = [Collections.Concurrent.ConcurrentQueue[hashtable]]::new($Job)
+    $Job | Where-Object { $_.Skip } | ForEach-Object { New-TestResult $_.Name $_.Name $_.Name Skipped 0 $_.Skip }
+    $queue = [Collections.Concurrent.ConcurrentQueue[hashtable]]::new([hashtable[]] $Job.Where({ -not $_.Skip }))
     $Worker | ForEach-Object -Parallel {
         $next = $null
         while (($using:queue).TryDequeue([ref] $next)) {
@@ -52,27 +53,26 @@ function Invoke-TestJob {
     }
 }
 
+function New-TestResult {
+    param([string] $Job, [string] $Class, [string] $Name, [string] $Outcome, [double] $Seconds, [string] $Message)
+    [pscustomobject] @{ Job = $Job; Class = $Class; Name = $Name; Outcome = $Outcome; Seconds = $Seconds; Message = $Message }
+}
+
 function Read-TestReport {
     param([string] $Job, [string] $Path, [int] $ExitCode)
     $cases = try { ([xml] (Get-Content "$Path.xml" -Raw)).SelectNodes('//testcase') } catch { }
     $results = @(foreach ($case in $cases) {
             $failure, $skipped = $case.SelectSingleNode('failure|error'), $case.SelectSingleNode('skipped')
-            $detail = $failure ?? $skipped
-            [pscustomobject] @{
-                Job = $Job; Class = $case.GetAttribute('classname'); Name = $case.GetAttribute('name')
-                Outcome = if ($failure) { 'Failed' } elseif ($skipped) { 'Skipped' } else { 'Passed' }
-                Seconds = [double] $case.GetAttribute('time')
-                Message = if ($detail) { "$($detail.GetAttribute('message'))`n$($detail.InnerText)".Trim() } else { '' }
-            }
+            $outcome = if ($failure) { 'Failed' } elseif ($skipped) { 'Skipped' } else { 'Passed' }
+            $message = if ($detail = $failure ?? $skipped) { "$($detail.GetAttribute('message'))`n$($detail.InnerText)".Trim() }
+            New-TestResult $Job $case.GetAttribute('classname') $case.GetAttribute('name') $outcome $case.GetAttribute('time') $message
         })
     $results
 
     # A crash, a failed cleanup or a filter that matches nothing is a failure, too.
     if (-not $results -or ($ExitCode -ne 0 -and $results.Outcome -notcontains 'Failed')) {
-        [pscustomobject] @{
-            Job = $Job; Class = $Job; Name = "$Job runs to its end"; Outcome = 'Failed'; Seconds = 0.0
-            Message = "Exit code $ExitCode after $($results.Count) tests. The end of $Path.log:`n$(Get-Content "$Path.log" -Tail 30 | Out-String)"
-        }
+        $log = Get-Content "$Path.log" -Tail 30 | Out-String
+        New-TestResult $Job $Job $Job Failed 0 "Exit code $ExitCode after $($results.Count) tests. The end of $Path.log:`n$log"
     }
 }
 
