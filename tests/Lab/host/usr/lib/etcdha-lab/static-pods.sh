@@ -5,7 +5,7 @@
 # A pod that runs has a folder, $STATE/pods/NAMESPACE_NAME, which outlives a restart of the unit:
 #   uid        of the pod that runs: a manifest that makes another uid makes another pod, and the old one goes first
 #   play.yaml  the manifest as podman takes it
-#   run        its restarts, and when the next one is due; 0: it runs
+#   run        its restarts
 #   processes  a line a container: its process and its ID
 
 declare -A text=()   # file → what was read last
@@ -41,7 +41,7 @@ sync_pods() {
         [ ! -e "$name" ] || { name=${name%/uid} && keep_or_end "${name##*/}"; }
     done
     for name in "${!wanted[@]}"; do
-        [ -e "$STATE/pods/$name/uid" ] || ! is_due "$name" "$start_after" || start_pod "$name" 0
+        [ -e "$STATE/pods/$name/uid" ] || is_backing_off "$name" || ! is_due "$name" "$start_after" || start_pod "$name" 0
     done
 }
 
@@ -121,22 +121,47 @@ keep_or_end() { # POD
     elif is_due "$1" "$stop_after"; then
         end_pod "$1"
         tell_time
+        ended[$runs]=${ended[$runs]:-$now} restart_at[$runs]=''
         [ -z "$file" ] || due[$1]=$((now + replace_after))
     fi
 }
 
-# Restart what ended, as a new container: at once, then after 10 s, 20 s, … 300 s.
+# Restart what ended, as a new container.
 restart_ended() { # POD
-    local folder=$STATE/pods/$1 restarts at delay
-    read -r restarts at <"$folder/run"
-    if [ "$at" = 0 ]; then
-        ! all_run "$folder" || return 0
-        delay=$((restarts == 0 ? 0 : restarts > 5 ? 30 * restart_after : restart_after << (restarts - 1)))
-        at=$((now + delay))
-        echo "$restarts $at" >"$folder/run"
-        [ $delay = 0 ] || log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"failed to \\\"StartContainer\\\" for \\\"${1#*_}\\\" with CrashLoopBackOff: \\\"back-off $((delay * 10 / restart_after))s restarting failed container=${1#*_} pod=${1#*_}-${node}_${1%%_*}($(<"$folder/uid"))\\\"\" pod=\"${1%%_*}/${1#*_}-$node\""
+    local restarts id=${uid[${wanted[$1]}]}
+    ! all_run "$STATE/pods/$1" || return 0
+    ended[$id]=${ended[$id]:-$now}
+    ! is_backing_off "$1" || return 0
+    read -r restarts <"$STATE/pods/$1/run"
+    start_pod "$1" $((restarts + 1))
+}
+
+# The crash back-off: a pod that ended restarts at once, then after 10 s, 20 s, … 5 min. As in the real kubelet, the back-off belongs to the
+# pod's uid, so moving the manifest out and in counts as a crash. It is forgotten after 10 min without a restart, and when the kubelet
+# restarts. $STATE/back-off/UID holds the number of restarts and the time of the last one, so that a test can plant a high number.
+declare -A ended=()      # uid → when its container ended
+declare -A restart_at=() # uid → when its back-off is over
+declare -A crashes=()    # uid → the restarts that count for this back-off
+rm -rf "$STATE/back-off"
+mkdir -p "$STATE/back-off"
+
+is_backing_off() { # POD
+    local id=${uid[${wanted[$1]}]} count=0 last=0 seconds duration
+    [ -n "${ended[$id]-}" ] || return 1
+    if [ -z "${restart_at[$id]-}" ]; then
+        [ ! -s "$STATE/back-off/$id" ] || read -r count last <"$STATE/back-off/$id"
+        [ $((ended[$id] - last)) -le $((60 * restart_after)) ] || count=0
+        seconds=$((count == 0 ? 0 : count > 5 ? 300 : 10 << (count - 1)))
+        duration=$((seconds / 60))m$((seconds % 60))s
+        crashes[$id]=$count restart_at[$id]=$((ended[$id] + seconds * restart_after / 10))
+        [ "$now" -ge "${restart_at[$id]}" ] || log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"failed to \\\"StartContainer\\\" for \\\"${1#*_}\\\" with CrashLoopBackOff: \\\"back-off ${duration#0m} restarting failed container=${1#*_} pod=${1#*_}-${node}_${1%%_*}($id)\\\"\" pod=\"${1%%_*}/${1#*_}-$node\""
     fi
-    [ "$now" -lt "$at" ] || start_pod "$1" $((restarts + 1))
+    [ "$now" -lt "${restart_at[$id]}" ]
+}
+
+count_restart() { # UID
+    [ -z "${ended[$1]-}" ] || echo "$((crashes[$1] + 1)) $now" >"$STATE/back-off/$1"
+    ended[$1]='' restart_at[$1]=''
 }
 
 all_run() { # FOLDER
@@ -154,6 +179,7 @@ start_pod() { # POD RESTARTS
     local folder=$STATE/pods/$1 file=${wanted[$1]} errors
     [ "$2" != 0 ] || log I kubelet.go:2446 "\"SyncLoop ADD\" source=\"file\" pods=[\"${1%%_*}/${1#*_}-$node\"]"
     mkdir -p "$folder"
+    count_restart "${uid[$file]}"
     keep_logs "$1"
     # podman would restart a container at once and for ever: here that is the kubelet's part. podman hands a probe's URL to a shell: a &
     # in it is made a plain letter.
@@ -161,7 +187,7 @@ start_pod() { # POD RESTARTS
     errors=$(in_scope podman kube play --replace "$folder/play.yaml" 2>&1 >/dev/null) ||
         log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"$(tail -n 1 <<<"$errors")\" pod=\"${1%%_*}/${1#*_}-$node\""
     awk '$1 == "image:" { print $2 }' "$folder/play.yaml" | xargs -r -n 1 /usr/lib/etcdha-lab/images-of-runtime pull >/dev/null
-    echo "$2 0" >"$folder/run"
+    echo "$2" >"$folder/run"
     note_containers "$1" "$2"
     echo "${uid[$file]}" >"$folder/uid"
 }
