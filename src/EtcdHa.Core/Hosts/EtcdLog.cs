@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Remote;
@@ -16,6 +17,7 @@ internal static partial class EtcdLog
     // Of the last minutes only: an old end explains nothing. The run before the newest one, too, as one that was just started has not said
     // much yet.
     private const string Script = """
+        date '+log-time|%s'
         find -L /var/log/pods -path '*/etcd/*.log' -mmin -10 2>/dev/null | xargs -r ls -1tr 2>/dev/null | tail -n 2 |
         while IFS= read -r log; do
             tail -c 32768 -- "$log" | sed 's/^/etcd-log|/'
@@ -31,14 +33,29 @@ internal static partial class EtcdLog
         Fatal,
     }
 
-    public static HostQuery<string> Query(EtcdTopology topology, EtcdMember member)
+    /// <param name="maxAge">Lines that are older by the host's clock are ignored.</param>
+    public static HostQuery<string> Query(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge = null)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
-        return new(Script, answer => LastWords(answer.Values("etcd-log"), answer.Of(processes).Any(p => p.IsOf(topology, member))))
+        return new(Script, Read) { Needs = [processes] };
+
+        string Read(HostAnswer answer)
         {
-            Needs = [processes],
-        };
+            IEnumerable<string> lines = answer.Values("etcd-log");
+            if (maxAge is { } age && long.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out long now))
+            {
+                lines = Since(lines, DateTimeOffset.FromUnixTimeSeconds(now) - age);
+            }
+
+            return LastWords(lines, answer.Of(processes).Any(p => p.IsOf(topology, member)));
+        }
     }
+
+    /// <summary>The lines that the container runtime stamped at or after a time.</summary>
+    public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line
+        => DateTimeOffset.TryParse(
+            Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
+            out DateTimeOffset written) && written >= time);
 
     /// <summary>Finds what tells why it ended. Pure.</summary>
     /// <param name="lines">The log's lines, oldest first.</param>

@@ -25,8 +25,11 @@ internal sealed record GovernorSettings
     /// <summary>Time it must have been right before the next step.</summary>
     public TimeSpan Steady { get; init; } = QuorumRule.Steady;
 
-    /// <summary>Time from a changed manifest to a new etcd: the kubelet rescans every 20 s, and finishes the old pod first.</summary>
-    public TimeSpan Restart { get; init; } = TimeSpan.FromSeconds(90);
+    /// <summary>Time from a changed manifest to a new etcd process. The default is <see cref="Health"/>.</summary>
+    public TimeSpan Restart { get => field == TimeSpan.Zero ? Health : field; init; }
+
+    /// <summary>Time from a removed manifest to the exit of etcd: the kubelet rescans every 20 s, and gives the pod 30 s to stop.</summary>
+    public TimeSpan Stop { get; init; } = MemberRestart.EndTime;
 
     /// <summary>Waiting longer than this is told: the command would seem to hang.</summary>
     public static readonly TimeSpan Silent = TimeSpan.FromSeconds(10);
@@ -47,6 +50,9 @@ internal sealed class Governor(
     private readonly ClusterWatch _watch = new(topology, health, hosts, clock);
     private readonly HealthReasons _reasons = new(hosts);
     private ClusterView? _lost;
+
+    /// <summary>For callers that wait for a member after <see cref="LeaveAsync"/>.</summary>
+    public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
     public Task<ClusterView> LookAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => _watch.LookAsync(hostsOf, cancellationToken);
@@ -191,7 +197,7 @@ internal sealed class Governor(
         Task AwaitAsync()
         {
             _watch.Forget();
-            return AwaitServiceAsync(view, member, cancellationToken);
+            return AwaitServiceAsync(view, member, start, cancellationToken);
         }
     }
 
@@ -275,7 +281,7 @@ internal sealed class Governor(
         EtcdHostException? refusal = manifest is null ? null
             : RestartRule.Refusal(hosts.NameOf(member), member, manifest, asked.Before, view)
                 ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, asked.Before);
-        return refusal is null ? asked with { View = view, Reason = reason } : throw refusal;
+        return refusal is null ? asked with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
     }
 
     /// <summary>Looks, on the way to etcd 3.6, whether that will start with the member's data. For that the member is stopped, and started
@@ -345,17 +351,23 @@ internal sealed class Governor(
 
         // What was seen before the disturbance does not tell that the cluster is steady after it.
         _watch.Forget();
+        BackOff.Reset(passage.Member);
+        if (passage.Before.Own.Count == 0)
+        {
+            // Without a quorum there may be no wait in which the back-off would be noticed.
+            await BackOff.ClearAsync(passage.Member, cancellationToken);
+        }
 
         try
         {
             if (passage.RestartsEtcd && (passage.CanServe || passage.Before.Own.Count > 0))
             {
-                await AwaitRestartAsync(passage.Member, passage.Before, cancellationToken);
+                await AwaitRestartAsync(passage.Member, passage.Before, passage.AllowedAt, cancellationToken);
             }
 
             if (passage.CanServe)
             {
-                ClusterView view = await AwaitServiceAsync(passage.View!, passage.Member, cancellationToken);
+                ClusterView view = await AwaitServiceAsync(passage.View!, passage.Member, passage.AllowedAt, cancellationToken);
                 if (passage.RestartsEtcd)
                 {
                     await DataComparison.CheckStartedAsync(health, view, [passage.Member], log.Warning, cancellationToken);
@@ -381,7 +393,6 @@ internal sealed class Governor(
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(Passage passage, CancellationToken cancellationToken)
     {
-        TimeSpan limit = settings.Health < settings.Restart ? settings.Health : settings.Restart;
         TimeSpan steady = passage.CanServe ? TimeSpan.Zero : settings.Steady;
         (EtcdProcess? Process, long Since) seen = (null, 0);
         for (long start = clock.GetTimestamp(); ; await Task.Delay(settings.Pause, clock, cancellationToken))
@@ -393,11 +404,13 @@ internal sealed class Governor(
                 return now;
             }
 
-            if (clock.GetElapsedTime(start) >= limit + steady)
+            if (clock.GetElapsedTime(start) >= settings.Health + steady)
             {
-                string said = await _reasons.LogAsync(topology, passage.Member, cancellationToken);
-                throw NotBack(passage.Member, limit, said.Length > 0 ? said : "it does not keep running");
+                string said = await _reasons.LogAsync(topology, passage.Member, cancellationToken, clock.GetElapsedTime(passage.AllowedAt));
+                throw NotBack(passage.Member, settings.Health, said.Length > 0 ? said : "it does not keep running");
             }
+
+            await BackOff.PollAsync(passage.Member, cancellationToken);
         }
     }
 
@@ -497,18 +510,19 @@ internal sealed class Governor(
 
     private bool IsLost(ClusterView view) => view.IsQuorumLost(settings.Steady) || view.IsNothingRunning;
 
-    private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, CancellationToken cancellationToken)
+    private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
     {
         long start = clock.GetTimestamp();
         while (await SeeAsync(member, cancellationToken) is var now && (now.Own is not [{ } etcd] || before.Own.Any(etcd.IsSame)))
         {
             if (clock.GetElapsedTime(start) >= settings.Restart)
             {
-                string said = await _reasons.LogAsync(topology, member, cancellationToken);
+                string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
                 string why = now.Own.Count > 0 ? "the kubelet did not restart it" : said.Length > 0 ? said : "the kubelet did not start it";
                 throw NotBack(member, settings.Restart, why);
             }
 
+            await BackOff.PollAsync(member, cancellationToken);
             await Task.Delay(PauseSince(start), clock, cancellationToken);
         }
     }
@@ -519,7 +533,7 @@ internal sealed class Governor(
     // What was done is tried for as long as a cluster must be steady: a manifest that does not do may show it only once etcd is written to,
     // and a kubelet ends what it does not find in its folder some seconds after its start.
     private async Task<ClusterView> AwaitServiceAsync(
-        ClusterView before, EtcdMember member, CancellationToken cancellationToken, bool isOldManifest = false)
+        ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
         TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.Steady;
         HashSet<string> served =
@@ -550,8 +564,13 @@ internal sealed class Governor(
             {
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
                 string why = missing.Length == 0 ? "who leads changes all the time"
-                    : await _reasons.OfAsync(topology, rows, cancellationToken);
+                    : await _reasons.OfAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
                 throw NotBack(member, settings.Health, why);
+            }
+
+            if (missing.Any(m => m.Member?.Name == member.Name))
+            {
+                await BackOff.PollAsync(member, cancellationToken);
             }
 
             await Task.Delay(PauseAfter(now, start), clock, cancellationToken);
@@ -616,11 +635,13 @@ internal sealed class Governor(
         HostEtcd failed = await SeeAsync(passage.Member, cancellationToken);
         HostSession session = await hosts.OpenAsync(passage.Member, cancellationToken);
         HostState state = await session.ObserveAsync([manifest], cancellationToken);
+        long changedAt = clock.GetTimestamp();
+        BackOff.Reset(passage.Member);
         await session.PlaceAsync(StepComparer.Compare([manifest], state), state, cancellationToken);
         try
         {
-            await AwaitRestartAsync(passage.Member, failed, cancellationToken);
-            await AwaitServiceAsync(passage.View!, passage.Member, cancellationToken, isOldManifest: true);
+            await AwaitRestartAsync(passage.Member, failed, changedAt, cancellationToken);
+            await AwaitServiceAsync(passage.View!, passage.Member, changedAt, cancellationToken, isOldManifest: true);
             return true;
         }
         catch (EtcdTimeoutException)

@@ -9,15 +9,17 @@ internal sealed class HealthReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
 
-    public async Task<string> OfAsync(EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+    /// <param name="maxAge">Older lines of etcd's log are not quoted.</param>
+    public async Task<string> OfAsync(
+        EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken, TimeSpan? maxAge = null)
         => string.Join("; ", await Task.WhenAll(rows.Where(r => !r.Healthy).Select(async row =>
         {
-            string cause = row.Member is null ? "" : await CauseAsync(topology, row.Member, cancellationToken);
+            string cause = row.Member is null ? "" : await CauseAsync(topology, row.Member, maxAge, cancellationToken);
             return $"{row.Member?.Name ?? row.Endpoint}: {row.Error}{(cause.Length > 0 ? $" ({cause})" : "")}";
         })));
 
-    private async Task<string> CauseAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => await LogAsync(topology, member, cancellationToken) is { Length: > 0 } log ? $"etcd's log: {log}"
+    private async Task<string> CauseAsync(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge, CancellationToken cancellationToken)
+        => await LogAsync(topology, member, cancellationToken, maxAge) is { Length: > 0 } log ? $"etcd's log: {log}"
             : await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), LogTime, cancellationToken) is not { } host ? ""
             : host is { IsKubeletRunning: false, Own.Count: 0 } ? "the kubelet does not run; journalctl -u kubelet on the host tells why"
             : await LacksImageAsync(topology, member, cancellationToken)
@@ -30,6 +32,7 @@ internal sealed class HealthReasons(ClusterHosts hosts)
             && await hosts.TryAskAsync(member, tool.Query(EtcdImage.For(topology)), LogTime, cancellationToken) is "";
 
     /// <summary>What etcd said last on a member's host; empty when the host does not answer, or not in time.</summary>
-    public async Task<string> LogAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => await hosts.TryAskAsync(member, EtcdLog.Query(topology, member), LogTime, cancellationToken) ?? "";
+    public async Task<string> LogAsync(
+        EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken, TimeSpan? maxAge = null)
+        => await hosts.TryAskAsync(member, EtcdLog.Query(topology, member, maxAge), LogTime, cancellationToken) ?? "";
 }

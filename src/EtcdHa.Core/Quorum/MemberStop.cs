@@ -79,6 +79,7 @@ internal static class MemberStop
                 return view;
             }
 
+            await Task.WhenAll(members.Select(member => governor.BackOff.PollAsync(member, cancellationToken)));
             await Task.Delay(Pause, clock, cancellationToken);
         }
     }

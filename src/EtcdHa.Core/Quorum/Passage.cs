@@ -12,6 +12,9 @@ internal sealed record Passage(EtcdMember Member, HostEtcd Before, StepChange Ch
     /// <summary>The cluster when it was allowed.</summary>
     public ClusterView? View { get; init; }
 
+    /// <summary>The timestamp at which it was allowed. Older lines of etcd's log do not explain a failure of this start.</summary>
+    public long AllowedAt { get; init; }
+
     /// <summary>Why it was allowed.</summary>
     public EtcdQuorumReason Reason { get; init; }
 

@@ -5,6 +5,7 @@ using EtcdHa.Core.Hosts.Certificates;
 using EtcdHa.Core.Kubeadm;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Topology;
@@ -131,6 +132,9 @@ internal sealed class CertificateRenewal(
         else
         {
             log.Warning($"{member}: the new certificates are in place. No etcd runs there that could show them.");
+
+            // The old certificates may be why etcd kept crashing.
+            await new CrashBackOff(topology, hosts, log, clock).ClearAsync(member, cancellationToken);
         }
 
         return [.. made.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];

@@ -97,7 +97,7 @@ internal sealed class ClusterInstaller(
         }
 
         await Started(cancellationToken);
-        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, events, cancellationToken);
+        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, may, asked, events, cancellationToken);
         if (why.Length > 0)
         {
             failed(new EtcdTimeoutException("ClusterNotHealthy", settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
@@ -212,8 +212,9 @@ internal sealed class ClusterInstaller(
 
     // Returns why the cluster is not healthy, too; empty when it is.
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(
-        PlanRequest request, EtcdRun run, RunEvents events, CancellationToken cancellationToken)
+        PlanRequest request, EtcdRun run, bool mayChange, long begunAt, RunEvents events, CancellationToken cancellationToken)
     {
+        var backOff = new CrashBackOff(run.Topology, hosts, hostRun.Log, clock);
         events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
             () => health.CheckAsync(run.Topology, cancellationToken), IsEnough, settings.HealthTimeout, TellAsync, clock,
@@ -223,7 +224,9 @@ internal sealed class ClusterInstaller(
             events.Warning(warning);
         }
 
-        return (rows, rows.All(IsEnough) ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken));
+        // A run that may not change anything restarts nothing, so the last crash is still the reason.
+        TimeSpan? maxAge = mayChange ? clock.GetElapsedTime(begunAt) : null;
+        return (rows, rows.All(IsEnough) ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken, maxAge));
 
         bool IsEnough(EtcdEndpointHealth row)
             => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsRight(run, row.Member!);
@@ -236,6 +239,9 @@ internal sealed class ClusterInstaller(
                     ? await ComingAsync(run.Topology, row.Member!, now, cancellationToken) : null;
                 events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
             }
+
+            await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
+                .Select(row => backOff.PollAsync(row.Member!, cancellationToken)));
         }
     }
 

@@ -231,7 +231,7 @@ internal sealed class ClusterMembership(
 
             MemberState state = await session.AskAsync(MemberState.Query(Topology, Member, options), cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, state, settings.Governor.Restart, hostRun.Log, cancellationToken, onlyData: !isForGood);
+                session, Topology, state, settings.Governor.Stop, hostRun.Log, cancellationToken, onlyData: !isForGood);
         }
         catch (EtcdSshException e)
         {

@@ -288,7 +288,7 @@ internal sealed class ClusterRestore(
     {
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         MemberState state = await session.AskAsync(StateOf(member, session), cancellationToken);
-        await MemberRemover.StopAsync(session, state, settings.Governor.Restart, hostRun.Log, cancellationToken);
+        await MemberRemover.StopAsync(session, state, settings.Governor.Stop, hostRun.Log, cancellationToken);
     }
 
     private HostQuery<MemberState> StateOf(EtcdMember member, HostSession session)

@@ -29,7 +29,8 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow each restart, and to serve again after it.</summary>
+    /// <summary>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy
+    /// again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 

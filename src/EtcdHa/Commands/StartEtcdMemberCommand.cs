@@ -20,7 +20,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMemberStatus))]
 public sealed class StartEtcdMemberCommand : ClusterCommand
 {
-    /// <summary>Seconds a member has to serve again; one that was away for long has much to copy.</summary>
+    /// <summary>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash
+    /// back-off, the kubelet is restarted to clear it; that stops no container.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 

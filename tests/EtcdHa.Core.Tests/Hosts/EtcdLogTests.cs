@@ -49,5 +49,14 @@ public sealed class EtcdLogTests
         Assert.Equal("a\u0007b".Replace("\u0007", "", StringComparison.Ordinal), Of("a\u0007b"));
     }
 
+    [Fact]
+    public void K1_Only_lines_from_after_the_restart_are_quoted()
+    {
+        string[] older = ["ne that was cut", "2026-11-26T15:14:42.999999000Z stderr F a", "2026-11-26T16:14:42+01:00 stderr F b", """{"log":"c","time":"2026-11-26T15:14:42Z"}"""];
+        string[] newer = ["2026-11-26T15:14:43.123456789Z stderr F d", "2026-11-26T14:14:44.1-01:00 stderr F e", """{"log":"f","time":"2026-11-26T15:14:44.123456789Z"}"""];
+
+        Assert.Equal(newer, EtcdLog.Since([.. older, .. newer], new DateTimeOffset(2026, 11, 26, 15, 14, 43, TimeSpan.Zero)));
+    }
+
     private static string Of(params string[] lines) => EtcdLog.LastWords(lines, isRunning: false);
 }

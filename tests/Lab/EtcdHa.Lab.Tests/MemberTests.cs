@@ -66,6 +66,25 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         Assert.Empty(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));
     }
 
+    [LabFact]
+    public void K1_A_member_in_the_crash_back_off_is_started_without_waiting_for_the_kubelet()
+    {
+        const string Plant = "cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid)";
+        const string Crash = $"{Plant}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 5m0s'; do sleep 0.2; done";
+        LabHost host = Hosts[2];
+
+        foreach ((string fault, string command) in new[] { (Plant, "Restart-EtcdMember -Member infra2"), (Crash, "Start-EtcdMember -Member infra2"), (Crash, "Install-EtcdCluster") })
+        {
+            host.Root(fault);
+
+            Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+
+            // The stand-in's longest back-off is 30 s, so a command that only waits succeeds too. It leaves the count at 10.
+            Assert.DoesNotContain("10", host.Root("cut -d' ' -f1 /run/kubelet-standin/back-off/* 2>/dev/null || :").Split('\n'));
+            Assert.NotEmpty(host.Root("pgrep -x etcd"));
+        }
+    }
+
     private IReadOnlyList<EtcdMemberStatus> Members() => Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging");
 
     private EtcdMemberStatus Single(string command) => Assert.Single(Run<EtcdMemberStatus>($"$topology | {command} -StagingPath $staging", Patience));
