@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Ssh.SshNet;
 internal sealed class SshOutputLimitException : Exception;
 
 /// <summary>One command on its channel: standard input is written and both outputs are read at the same time.</summary>
-internal sealed class SshNetExecution(SshCommand command, SshDialogue dialogue)
+internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialogue)
 {
     private const int BufferLength = 32 << 10;
 
@@ -17,17 +17,22 @@ internal sealed class SshNetExecution(SshCommand command, SshDialogue dialogue)
     /// <param name="cancellationToken">Stops the wait; the caller then calls <see cref="TerminateAsync"/>.</param>
     public async Task<SshExecResult> RunAsync(CancellationToken cancellationToken)
     {
+        SshCommand command = channel.Command;
+
         // Opening the channel blocks until the host answers; the task inside is the command's own end.
         Task<Task> opened = Blocking.Run(() => command.ExecuteAsync(CancellationToken.None));
         _allEnded = opened;
         Task ended = await opened.WaitAsync(cancellationToken);
         Task output = Blocking.Run(() => Read(command.OutputStream, isError: false));
         Task errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream, isError: true));
-        Task written = Blocking.Run(() => Write(ended));
+        Task written = Blocking.Run(Write);
+
+        // A lost connection ends the command without a close from the host, and the writer may be waiting for the window.
+        Blocking.Afterwards(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
         // A failed reader ends the wait: otherwise a command that still runs would be waited for. The writer is not waited for:
-        // when the command ended without reading everything, it hangs until SSH.NET's timeout.
+        // it may be waiting for the dialogue's next input.
         List<Task> running = [ended, output, errorOutput];
         while (running.Count > 0)
         {
@@ -48,12 +53,13 @@ internal sealed class SshNetExecution(SshCommand command, SshDialogue dialogue)
             throw new SshConnectionException("The channel was not opened.");
         }
 
-        command.CancelAsync(forceKill: false, signalTimeoutMilliseconds);
-        command.Dispose();
+        channel.Send(() => channel.Command.CancelAsync(forceKill: false, millisecondsTimeout: 0));
+        channel.ClosedByHost.Wait(signalTimeoutMilliseconds);
+        channel.Dispose();
     });
 
     /// <summary>Frees the channel without waiting for the host.</summary>
-    public void DisposeInBackground() => Blocking.Afterwards(_allEnded, () => SshNetTransport.DisposeQuietly(command));
+    public void DisposeInBackground() => Blocking.Afterwards(_allEnded, () => SshNetTransport.DisposeQuietly(channel));
 
     private void Read(Stream stream, bool isError)
     {
@@ -68,18 +74,18 @@ internal sealed class SshNetExecution(SshCommand command, SshDialogue dialogue)
         }
     }
 
-    private void Write(Task ended)
+    private void Write()
     {
         try
         {
-            using Stream input = command.CreateInputStream();
+            Stream input = channel.Command.CreateInputStream();
             while (dialogue.NextInput() is { } next)
             {
-                for (int offset = 0; offset < next.Length && !ended.IsCompleted; offset += BufferLength)
-                {
-                    input.Write(next.Span[offset..Math.Min(offset + BufferLength, next.Length)]);
-                }
+                channel.Write(input, next);
             }
+
+            // Disposing the stream sends EOF.
+            channel.Send(input.Dispose);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -52,7 +52,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                 await _channels.WaitAsync(stop.Token);
                 try
                 {
-                    return await ExecuteAsync(new SshNetExecution(client.CreateCommand(command), dialogue), stop.Token);
+                    return await ExecuteAsync(new SshNetExecution(new SshChannelGuard(client, command), dialogue), stop.Token);
                 }
                 catch (SshException e) when (client.IsConnected && e is not SshConnectionException)
                 {
