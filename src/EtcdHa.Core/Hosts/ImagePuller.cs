@@ -92,10 +92,10 @@ internal static class ImagePuller
         async Task<(EtcdStepResult Step, string? Digest)> PullAsync(string errorId, string image, string setting)
         {
             log.Verbose($"{site.HostName}: {tool.Name} pull {image}");
-            RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, image), wait, cancellationToken);
+            RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
             if (answer.ExitCode == PullFailed)
             {
-                string said = RemoteText.LastLines(answer.ErrorOutput.Span);
+                string said = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
                 throw new EtcdHostException(errorId, site.HostName, tool.Name, image, said, setting) { Subject = site.Member };
             }
 
@@ -139,8 +139,34 @@ internal static class ImagePuller
     // Docker Engine has no endpoint of the CRI.
     private static string? EndpointOf(FoundRuntime? runtime) => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 
-    private static string PullScript(ImageTool tool, string image) => $$"""
+    // The kubelet may be able to pull an image that ctr cannot.
+    private static string IgnoredSettings(ImageTool tool, FoundRuntime? runtime, string image)
+    {
+        string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
+        return !tool.IgnoresRuntimeSettings ? ""
+            : ". ctr uses neither containerd's registry credentials nor its proxy."
+                + (mirror is null ? "" : $" It also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
+                + " Install crictl on the host to pull with all of containerd's settings.";
+    }
+
+    // ctr takes a single directory. containerd uses the first directory of config_path that has a folder for the registry, with its port
+    // written as :5000 or as _5000_, or the folder _default (containerd: remotes/docker/config, HostDirFromRoot).
+    private static string HostsScript(string? configPath, string registry)
+    {
+        string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];
+        string[] roots = configPath?.Split(':', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        string[] folders = [.. roots.SelectMany(_ => names, (root, name) => $"{root}/{name}")];
+        return folders.Length == 0 ? "hosts=" : $$"""
+            hosts=
+            for folder in {{PosixShell.Join(folders)}}; do
+                if [ -d "$folder" ]; then hosts=${folder%/*}; break; fi
+            done
+            """;
+    }
+
+    private static string PullScript(ImageTool tool, FoundRuntime? runtime, string image) => $$"""
         {{tool.LookScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
+        {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
         {{tool.Pull}} >&2 || exit {{PullFailed}}
         found=$(look 2>/dev/null) || found=
         printf 'pulled|%s\n' "$found"

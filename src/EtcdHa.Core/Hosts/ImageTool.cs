@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Hosts;
 
 /// <summary>A program that pulls images, and how it is asked.</summary>
 /// <param name="Look">Shell text that prints what there is of <c>$image</c>, ID or digest among it; nothing, or failure: not there.</param>
-/// <param name="Pull">Shell text that pulls <c>$image</c>.</param>
+/// <param name="Pull">Shell text that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
 /// <param name="Run">Shell text that runs the program of <c>$image</c> whose words follow, without a network, and with <c>$folder</c> as
 /// <c>/restore</c>; null: it runs none but pods.</param>
 internal sealed partial record ImageTool(string Name, string Look, string Pull, string? Run)
@@ -15,6 +15,8 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
         """;
+
+    public const string DockerHub = "docker.io";
 
     private const string RunByEngine = " run --rm --network none --security-opt label=disable --env ETCDCTL_API=3 --entrypoint ''"
         + " --volume \"$folder:/restore\" \"$image\"";
@@ -31,6 +33,16 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
 
     /// <summary>Whether what a program pulls is what the runtime runs.</summary>
     public bool Serves(EtcdContainerRuntime runtime) => Preference(runtime).Contains(Name);
+
+    /// <summary>True for ctr, which bypasses the CRI and so ignores containerd's registry settings.</summary>
+    public bool IgnoresRuntimeSettings => Name == "ctr";
+
+    /// <summary>The registry of an image, with its port. It is the first part of the name if that looks like a host.</summary>
+    public static string RegistryOf(string image)
+    {
+        string first = image.Contains('/') ? image.Split('/')[0] : "";
+        return first == "localhost" || first.AsSpan().ContainsAny('.', ':') ? first : DockerHub;
+    }
 
     /// <summary>Shell text that sets <c>$image</c>, and <c>$found</c> to what there is of it: empty when there is nothing.</summary>
     public string LookScript(string image) => $$"""
@@ -66,7 +78,7 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
         {
             "crictl" => new(name, crictl + " images -q --no-trunc \"$image\"", crictl + " pull \"$image\"", null),
             "ctr" => new(
-                name, ctr + " images ls name==\"$image\" | sed 1d", ctr + " images pull \"$image\"",
+                name, ctr + " images ls name==\"$image\" | sed 1d", ctr + " images pull ${hosts:+--hosts-dir \"$hosts\"} \"$image\"",
                 ctr + " run --rm --env ETCDCTL_API=3 --mount \"type=bind,src=$folder,dst=/restore,options=rbind:rw\""
                     + " \"$image\" \"restore-$$\""),
             "podman" => new(

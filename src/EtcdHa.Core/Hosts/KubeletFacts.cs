@@ -30,8 +30,8 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<FoundRuntime>
         """;
 
     // The kubelet is the program that its unit's own file starts: our drop-in names the one of before. Of containerd's configuration,
-    // which may hold passwords of registries, only the lines about plugins, cgroups and the sandbox image leave the host. It is containerd
-    // that reads it: imports, defaults and older forms. started_with UNIT OPTION prints the option a running unit was started with.
+    // which may hold passwords of registries, only the lines about plugins, cgroups, config_path and the sandbox image leave the host.
+    // containerd itself reads it: imports, defaults and older forms. started_with UNIT OPTION prints an option of a running unit.
     private const string Script = AnswerFunction + """
         lines() { sed "s/^/$1|/"; }
         socket() {
@@ -59,6 +59,10 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<FoundRuntime>
                             b more
                         }
                     }
+                    p
+                    d
+                }
+                /^[^=#]*config_path[^=]*=/{
                     p
                     d
                 }

@@ -17,6 +17,12 @@ internal sealed record ContainerdConfig(
     private const string CriRuntime = "io.containerd.cri.v1.runtime";
     private const string CriImages = "io.containerd.cri.v1.images";
 
+    /// <summary>The registry setting <c>config_path</c>: directories separated by colons. Null if it is not set.</summary>
+    public string? RegistryConfigPath { get; init; }
+
+    /// <summary>The registries in <c>registry.mirrors</c>, separated by spaces. Null if there are none.</summary>
+    public string? InlineMirrors { get; init; }
+
     /// <summary>Reads a file, or what <c>containerd config dump</c> prints; null: it is no TOML.</summary>
     public static ContainerdConfig? Read(IEnumerable<string> lines)
     {
@@ -32,14 +38,21 @@ internal sealed record ContainerdConfig(
         string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
         object? runtime = Find(plugin, "containerd", "runtimes", name);
         object? sandbox = version < 3 ? Find(plugin, "sandbox_image") : Find(config, "plugins", CriImages, "pinned_images", "sandbox");
+        object? registry = version < 3 ? Find(plugin, "registry") : Find(config, "plugins", CriImages, "registry");
         return new(
             version,
             Find(config, "disabled_plugins") is TomlArray disabled && disabled.Any(p => p is "cri" or Cri or CriRuntime or CriImages),
             Find(runtime, "runtime_type") as string,
             Find(runtime, "options", "SystemdCgroup") as bool?,
             Find(plugin, "systemd_cgroup") is true,
-            sandbox is string { Length: > 0 } image && !image.Any(char.IsControl) ? image : null);
+            Text(sandbox))
+        {
+            RegistryConfigPath = Text(Find(registry, "config_path")),
+            InlineMirrors = Find(registry, "mirrors") is TomlTable mirrors ? Text(string.Join(' ', mirrors.Keys)) : null,
+        };
     }
+
+    private static string? Text(object? value) => value is string { Length: > 0 } text && !text.Any(char.IsControl) ? text : null;
 
     private static object? Find(object? table, params string[] path)
         => path.Aggregate(table, (at, name) => at is TomlTable t && t.TryGetValue(name, out object? value) ? value : null);

@@ -17,6 +17,12 @@ internal sealed record FoundRuntime(
     /// <summary>The image every pod begins with, <c>pause</c>; null when it could not be told.</summary>
     public string? SandboxImage { get; init; }
 
+    /// <inheritdoc cref="ContainerdConfig.RegistryConfigPath"/>
+    public string? RegistryConfigPath { get; init; }
+
+    /// <inheritdoc cref="ContainerdConfig.InlineMirrors"/>
+    public string? InlineMirrors { get; init; }
+
     /// <summary>What names the sandbox image, and where.</summary>
     public string SandboxSetting => Runtime switch
     {

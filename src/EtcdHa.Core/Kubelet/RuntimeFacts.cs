@@ -62,6 +62,8 @@ internal static partial class RuntimeFacts
         {
             HasRefusedFlag = isRefused,
             SandboxImage = config.SandboxImage,
+            RegistryConfigPath = config.RegistryConfigPath,
+            InlineMirrors = config.InlineMirrors,
         };
     }
 

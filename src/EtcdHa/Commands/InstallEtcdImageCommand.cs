@@ -10,6 +10,8 @@ namespace EtcdHa.Commands;
 /// <para>The image is the one the static pod manifest names. It is pulled with a program the host has, the first that fits its container
 /// runtime: crictl or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, docker for Docker Engine. A host that has the
 /// images already is left alone.</para>
+/// <para>ctr gets the mirrors and certificates in containerd's config_path. It does not use containerd's registry credentials, its proxy or
+/// the deprecated setting registry.mirrors. Install crictl on a host that needs one of these.</para>
 /// <para>Every pod begins with a sandbox image (pause), and without it no static pod starts. Which one it is, the container runtime's
 /// configuration says, not kubeadm; it is a step of its own in the result.</para>
 /// <para>A registry that cannot be reached then shows here, with the program's own words, and not as a static pod that does not

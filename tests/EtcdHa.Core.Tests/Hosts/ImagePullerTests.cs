@@ -133,6 +133,77 @@ public sealed class ImagePullerTests : IDisposable
         Assert.Equal("podman", (await PullAsync(host, endpoint: "unix:///run/crio/crio.sock")).Tool);
     }
 
+    // ctr takes one directory. containerd uses the first directory of its list that has an entry for the registry.
+    [Theory]
+    [InlineData("registry.k8s.io", "/etc/a/registry.k8s.io /etc/b/registry.k8s.io", "/etc/a", "/usr/bin/dash")]
+    [InlineData("registry.k8s.io", "/etc/a/docker.io /etc/b/registry.k8s.io", "/etc/b", "/usr/bin/bash")]
+    [InlineData("registry.k8s.io", "/etc/a/_default /etc/b/registry.k8s.io", "/etc/a", "/usr/bin/busybox")]
+    [InlineData("registry.example:5000/k8s", "/etc/b/registry.example:5000", "/etc/b", "/usr/bin/dash")]
+    [InlineData("registry.example:5000/k8s", "/etc/b/registry.example_5000_", "/etc/b", "/usr/bin/dash")]
+    [InlineData("registry.k8s.io", "/etc/a/docker.io", null, "/usr/bin/dash")]
+    public async Task Ctr_gets_the_directory_of_config_path_that_describes_the_registry(string repository, string folders, string? expected, string shell)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, shell, "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\".registry]\nconfig_path = \"/etc/a:/etc/b\"\n");
+        Array.ForEach(folders.Split(' '), folder => host.Write(folder + "/hosts.toml", ""));
+        Install(host, "ctr");
+
+        await PullAsync(host, topology: Samples.Page() with { ImageRepository = repository });
+
+        Assert.EndsWith($" pull {(expected is null ? "" : $"--hosts-dir {expected} ")}{repository}/etcd:3.6.8-0", Pulls(host).Single(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("[plugins.cri.registry]\nconfig_path = '/etc/my hosts'")]
+    [InlineData("version = 2\nplugins.'io.containerd.grpc.v1.cri'.registry.config_path = '/etc/my hosts'")]
+    [InlineData("version = 3\n[plugins.'io.containerd.transfer.v1.local']\nconfig_path = '/etc/other'\n[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = '/etc/my hosts'")]
+    public async Task Config_path_is_read_from_every_version_of_the_configuration(string config)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", config + "\n");
+        host.Write("/etc/my hosts/_default/hosts.toml", "");
+        host.Write("/etc/other/_default/hosts.toml", "");
+        host.Install("ctr", "case $* in *pull*) [ \"$7|$8\" = '--hosts-dir|/etc/my hosts' ] ;; esac");
+
+        Assert.Equal(EtcdChange.Created, (await PullAsync(host)).Status);
+    }
+
+    [Fact]
+    public async Task Config_path_of_an_imported_file_applies_to_the_sandbox_image_too()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", Golden.Text("containerd/mirrors/config.toml"));
+        host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd 1.7.24 || cat {Golden.PathOf("containerd/mirrors/1.7.24.toml")}");
+        host.Write("/etc/docker/certs.d/registry.k8s.io/hosts.toml", "");
+        host.Install("ctr", $"echo \"$*\" >> {host.Root}/ctr.log");
+
+        await PullAsync(host);
+
+        Assert.Equal(2, Pulls(host).Count(call => call.Contains(" --hosts-dir /etc/docker/certs.d ", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("registry.k8s.io", true)]
+    [InlineData("*", true)]
+    [InlineData("docker.io", false)]
+    public async Task A_failed_ctr_pull_names_the_settings_that_ctr_ignores(string mirrored, bool applies)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write(
+            "/etc/containerd/config.toml",
+            $"version = 2\n[plugins.'io.containerd.grpc.v1.cri'.registry.mirrors.'{mirrored}']\nendpoint = ['https://ada:sesame@mirror.example']\n");
+        host.Install("ctr", "case $* in *pull*) echo 'no such host' >&2; exit 1 ;; esac");
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
+
+        Assert.Equal("ImagePullFailed", error.ErrorId);
+        Assert.All(["no such host", "credentials", "proxy", "crictl"], word => Assert.Contains(word, error.Message, StringComparison.Ordinal));
+        Assert.Equal(applies, error.Message.Contains($"registry.mirrors.\"{mirrored}\"", StringComparison.Ordinal));
+        Assert.DoesNotContain("sesame", error.Message, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Pulls(TestHost host) => Calls(host).Where(call => call.Contains(" pull ", StringComparison.Ordinal));
+
     // An image is there once it was pulled.
     private static void Install(TestHost host, string tool) => host.Install(tool, $$"""
         echo "{{tool}} $*" >> {{host.Root}}/{{tool}}.log

@@ -53,7 +53,8 @@ public sealed class KubeletLookTests : IDisposable
 
         FoundRuntime runtime = Assert.Single(await LookAsync(host));
 
-        Assert.Equal(Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9" }, runtime);
+        string? mirrors = version == "1.4.13" ? "docker.io" : null;
+        Assert.Equal(Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9", InlineMirrors = mirrors }, runtime);
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
         Assert.DoesNotContain("username", Answer(host), StringComparison.Ordinal);
     }

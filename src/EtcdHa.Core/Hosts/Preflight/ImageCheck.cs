@@ -37,15 +37,15 @@ internal static class ImageCheck
         CheckResult result = failure is { ErrorId: "ImageToolMissing" }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
             : tool is null ? Inform(Kind, "not looked for, as it is not clear which container runtime is to have it")
-            : Judge(Kind, image, answer, "", "bring the image to the host, such as with ctr -n k8s.io images import");
+            : Judge(Kind, tool, image, answer, "", "bring the image to the host, such as with ctr -n k8s.io images import");
         return result with { Target = image };
     }
 
     /// <summary>The sandbox image; nothing where it is not known, or no program can be asked.</summary>
     public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
-        => ToolOf(subject, look) is { Tool: not null, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
+        => ToolOf(subject, look) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
             ? [Judge(
-                EtcdHostCheckKind.SandboxImage, image, answer, Sandbox,
+                EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox,
                 $"have the runtime take the image from a registry the host reaches ({runtime.SandboxSetting}) and restart it") with
                 { Target = image }]
             : [];
@@ -59,7 +59,8 @@ internal static class ImageCheck
 
         """.ReplaceLineEndings("\n");
 
-    private static CheckResult Judge(EtcdHostCheckKind kind, string image, RemoteAnswer answer, string prefix, string wayOut)
+    private static CheckResult Judge(
+        EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string wayOut)
     {
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null or not "")
@@ -69,6 +70,7 @@ internal static class ImageCheck
 
         (string host, string port) = Registry(image);
         string absent = $"{image} is not there yet";
+        string detour = tool.IgnoresRuntimeSettings ? "a mirror in containerd's config_path" : "a mirror or a proxy";
         return answer.Value(prefix + "registry")?.Split('|', 2) switch
         {
             ["0", _] => Inform(
@@ -76,18 +78,16 @@ internal static class ImageCheck
                 "Install-EtcdImage pulls it beforehand."),
             [not "no-tool" and var code, var said] => Warn(
                 kind, $"{absent}, and the host has no way of its own to {host}:{port} ({ReachabilityCheck.Why(code, said)})",
-                $"Install-EtcdImage shows whether the container runtime gets it all the same, by a mirror or a proxy. Else {wayOut}."),
+                $"Install-EtcdImage shows whether the container runtime gets it all the same, by {detour}. Else {wayOut}."),
             _ => Warn(
                 kind, $"{absent}: the kubelet has to pull it before etcd starts",
                 "Install-EtcdImage pulls it beforehand, and shows whether the host reaches the registry."),
         };
     }
 
-    // The first part of an image's name is its registry when it looks like a host; else it is Docker Hub's.
     private static (string Host, string Port) Registry(string image)
     {
-        string first = image.Contains('/') ? image.Split('/')[0] : "";
-        string registry = first == "localhost" || first.AsSpan().ContainsAny('.', ':') ? first : "registry-1.docker.io";
+        string registry = ImageTool.RegistryOf(image) is not ImageTool.DockerHub and var named ? named : "registry-1.docker.io";
         int colon = registry.LastIndexOf(':');
         return colon < 0 || registry.EndsWith(']')
             ? (registry.Trim('[', ']'), "443")
