@@ -26,6 +26,8 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
         "advertise-client-urls", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-state", "listen-client-urls", "listen-peer-urls", "name",
     ];
 
+    public static TheoryData<string> RealVersions => [.. RealKubeadmCase.Versions];
+
     [Fact]
     public void No_artefact_of_any_golden_case_differs_from_kubeadms()
     {
@@ -41,6 +43,18 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
         output.WriteLine(table);
         Assert.DoesNotContain(rows, row => row.Contains(Different));
         Assert.All(Columns.Select((_, i) => i + 1), column => Assert.Contains(rows, row => row[column] == Equal));
+    }
+
+    // The golden files show that kubeadm accepted these configurations. This test shows that they are still the ones we write.
+    [Theory]
+    [MemberData(nameof(RealVersions))]
+    public void Real_kubeadm_was_given_the_configurations_that_we_write(string version)
+    {
+        Assert.All(RealKubeadmCase.Of(version), c => Assert.Equal(Golden.Text($"kubeadm-{version}/{c.Name}/config.yaml"), c.Config));
+        if (RealKubeadmCase.ExternalConfig(version) is { } external)
+        {
+            Assert.Equal(Golden.Text($"kubeadm-{version}/external-config.yaml"), external);
+        }
     }
 
     [Fact]

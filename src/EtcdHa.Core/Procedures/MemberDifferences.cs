@@ -83,7 +83,9 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
             : ManifestDifference.Between(_manifest, found) switch
             {
                 null => [Row(Manifest, change.Path, "a pod that runs etcd", "not such a manifest")],
-                [] => [Row(Manifest, change.Path, "the topology's manifest", TextDiff.Unified(found, _manifest).TrimEnd('\n'))],
+                [] => [Row(
+                    Manifest, change.Path, "the topology's manifest",
+                    TextDiff.Unified(found, FlagOrder.Like(_manifest, found)).TrimEnd('\n'))],
                 { } named => named.Where(IsDrift).Select(d => Row(
                     d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag,
                     d.Name, d.Expected, d.Actual)),

@@ -12,6 +12,9 @@ internal sealed record EtcdManifestShape
     /// <summary>False: the liveness probe runs etcdctl in the container, and etcd has no listener for metrics.</summary>
     public bool ListensForMetrics { get; init; }
 
+    /// <summary>True: a member with an IPv6 address uses <c>::1</c> as its loopback address. False: every member uses 127.0.0.1.</summary>
+    public bool UsesIPv6Loopback { get; init; }
+
     public string LivenessPath { get; init; } = "/health";
 
     /// <summary>Path of the readiness probe; null: there is none.</summary>

@@ -11,7 +11,9 @@ internal static class EtcdManifestShapes
     /// <summary>#81385.</summary>
     public static EtcdManifestShape V1_16 { get; } = V1_14 with { ListensForMetrics = true };
 
-    public static EtcdManifestShape V1_18 { get; } = V1_16 with { Annotation = EtcdManifestAnnotation.AdvertiseClientUrls };
+    /// <summary>#85745 and the annotation.</summary>
+    public static EtcdManifestShape V1_18 { get; } =
+        V1_16 with { Annotation = EtcdManifestAnnotation.AdvertiseClientUrls, UsesIPv6Loopback = true };
 
     /// <summary>#90063 and the startup probe.</summary>
     public static EtcdManifestShape V1_19 { get; } = V1_18 with { StartupPath = "/health", PriorityClass = "system-node-critical" };
@@ -43,8 +45,12 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_31 { get; } =
         V1_25_12 with { LivenessPath = "/livez", ReadinessPath = "/readyz", StartupPath = "/readyz" };
 
-    public static EtcdManifestShape V1_32 { get; } = V1_31 with { SortsExtraArgs = false };
+    /// <summary>#135400: 1.32.12 (#135850), 1.33.8 (#135851).</summary>
+    public static EtcdManifestShape V1_32_12 { get; } = V1_31 with { SortsExtraArgs = false };
 
     /// <summary>#132776, #132838.</summary>
-    public static EtcdManifestShape V1_34 { get; } = V1_32 with { NamesProbePort = true };
+    public static EtcdManifestShape V1_34 { get; } = V1_31 with { NamesProbePort = true };
+
+    /// <summary>#135400: 1.34.4 (#135852), 1.35.1 (#135853), 1.36.</summary>
+    public static EtcdManifestShape V1_34_4 { get; } = V1_34 with { SortsExtraArgs = false };
 }

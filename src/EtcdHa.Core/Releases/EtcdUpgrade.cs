@@ -38,8 +38,7 @@ internal static class EtcdUpgrade
             Version needed = Before.GetValueOrDefault(minor) ?? new Version(3, minor - 1, 0);
             if (at < needed)
             {
-                Version? installed = KubernetesReleases.All.SelectMany(r => r.EtcdTags).Select(tag => EtcdImage.VersionOf(tag.Tag))
-                    .Where(v => v?.Minor == needed.Minor).Max();
+                Version? installed = KubernetesReleases.NewestEtcd(needed.Minor);
                 way.Add(at = installed > needed ? installed : needed);
             }
         }

@@ -16,6 +16,12 @@ internal sealed record KubernetesRelease
     /// <summary>etcd image tags by the patch from which they hold, ascending, the first from 0.</summary>
     public required ImmutableArray<(int FromPatch, string Tag)> EtcdTags { get; init; }
 
+    /// <summary>The etcd image tags that this kubeadm uses for a cluster of the previous minor, by kubeadm's patch.</summary>
+    public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
+
+    /// <summary>The oldest external etcd that this kubeadm accepts, by kubeadm's patch (K: constants.MinExternalEtcdVersion).</summary>
+    public required ImmutableArray<(int FromPatch, Version Etcd)> MinimumExternalEtcd { get; init; }
+
     /// <summary>The first patch whose images come from registry.k8s.io; null: all come from k8s.gcr.io.</summary>
     public required int? RegistryFromPatch { get; init; }
 

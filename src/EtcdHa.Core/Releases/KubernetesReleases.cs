@@ -4,14 +4,11 @@ namespace EtcdHa.Core.Releases;
 
 /// <summary>The one table of Kubernetes minors, with <see cref="EtcdManifestShapes"/> and, for etcd's side, <see cref="EtcdFlags"/>.
 /// Sources: kubeadm's constants.go, images.go and phases/etcd/local.go of each minor; images by patch from minikube's
-/// constants_kubeadm_images.go (1.16 and newer) and listings of <c>kubeadm config images list</c> (1.13 to 1.15); 1.20.2, 1.31.14, 1.32.13
-/// and 1.36.3 from golden files, 1.33.13, 1.34.9 and 1.35.6 from runs of the real kubeadm; 1.37 from its constants, its release notes and a
-/// listing of 1.37.1.</summary>
+/// constants_kubeadm_images.go (1.16 and newer) and listings of <c>kubeadm config images list</c> (1.13 to 1.15); the golden files of real
+/// kubeadm releases from 1.17 to 1.36; 1.33.13, 1.34.9 and 1.35.6 from runs of the real kubeadm; 1.37 from its constants, its release notes
+/// and a listing of 1.37.1.</summary>
 internal static class KubernetesReleases
 {
-    // Measured: 1.35.6 has 3.6.6-0 for 1.34, 1.36.3 has 3.6.8-0 for 1.35.
-    private const int FirstWithOneTag = 35;
-
     /// <summary>All minors known, oldest first.</summary>
     public static ImmutableArray<KubernetesRelease> All { get; } =
     [
@@ -54,12 +51,15 @@ internal static class KubernetesReleases
             [(0, EtcdManifestShapes.V1_25_12)]),
         Release(30, 14, 0, "3.9", [(0, "v1.11.1"), (5, "v1.11.3")], [(0, "3.5.12-0"), (5, "3.5.15-0")], [(0, EtcdManifestShapes.V1_25_12)]),
         Release(31, 14, 0, "3.10", [(0, "v1.11.1"), (1, "v1.11.3")], [(0, "3.5.15-0"), (14, "3.5.24-0")], [(0, EtcdManifestShapes.V1_31)]),
-        Release(32, 13, 0, "3.10", [(0, "v1.11.3")], [(0, "3.5.16-0"), (10, "3.5.24-0")], [(0, EtcdManifestShapes.V1_32)]),
-        Release(33, 13, 0, "3.10", [(0, "v1.12.0")], [(0, "3.5.21-0"), (6, "3.5.24-0")], [(0, EtcdManifestShapes.V1_32)]),
-        Release(34, 10, 0, "3.10.1", [(0, "v1.12.1")], [(0, "3.6.4-0"), (2, "3.6.5-0")], [(0, EtcdManifestShapes.V1_34)]),
-        Release(35, 7, 0, "3.10.1", [(0, "v1.13.1")], [(0, "3.6.6-0")], [(0, EtcdManifestShapes.V1_34)]),
-        Release(36, 5, 0, "3.10.2", [(0, "v1.14.2")], [(0, "3.6.8-0")], [(0, EtcdManifestShapes.V1_34)]),
-        Release(37, 1, 0, "3.10.2", [(0, "v1.14.6")], [(0, "3.7.0-0")], [(0, EtcdManifestShapes.V1_34)]) with { IsCompared = false },
+        Release(32, 13, 0, "3.10", [(0, "v1.11.3")], [(0, "3.5.16-0"), (10, "3.5.24-0")],
+            [(0, EtcdManifestShapes.V1_31), (12, EtcdManifestShapes.V1_32_12)]),
+        Release(33, 13, 0, "3.10", [(0, "v1.12.0")], [(0, "3.5.21-0"), (6, "3.5.24-0")],
+            [(0, EtcdManifestShapes.V1_31), (8, EtcdManifestShapes.V1_32_12)]),
+        Release(34, 10, 0, "3.10.1", [(0, "v1.12.1")], [(0, "3.6.4-0"), (2, "3.6.5-0")],
+            [(0, EtcdManifestShapes.V1_34), (4, EtcdManifestShapes.V1_34_4)]),
+        Release(35, 7, 0, "3.10.1", [(0, "v1.13.1")], [(0, "3.6.6-0")], [(0, EtcdManifestShapes.V1_34), (1, EtcdManifestShapes.V1_34_4)]),
+        Release(36, 5, 0, "3.10.2", [(0, "v1.14.2")], [(0, "3.6.8-0")], [(0, EtcdManifestShapes.V1_34_4)]),
+        Release(37, 1, 0, "3.10.2", [(0, "v1.14.6")], [(0, "3.7.0-0")], [(0, EtcdManifestShapes.V1_34_4)]) with { IsCompared = false },
     ];
 
     /// <summary>The minors known, for messages: <c>1.31, 1.32, …</c>.</summary>
@@ -81,15 +81,18 @@ internal static class KubernetesReleases
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
 
     /// <summary>The etcd image tag one kubeadm has for a Kubernetes version. Its map holds one tag a minor (K:
-    /// constants.SupportedEtcdVersion): for its own, that of its own patch; for the one before, the newest, since 1.35 its own; a newer one
-    /// gets its own.</summary>
+    /// constants.SupportedEtcdVersion): the patch release of Kubernetes does not matter, and a newer minor gets the tag of kubeadm's
+    /// own.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnknown</c>.</exception>
     internal static string EtcdTag(KubernetesVersion kubernetes, KubernetesVersion kubeadm)
     {
-        bool isOlder = kubernetes.Minor < kubeadm.Minor && kubeadm.Minor < FirstWithOneTag;
-        KubernetesRelease release = Find(isOlder ? kubernetes : kubeadm);
-        return release.EtcdTag(isOlder ? release.CheckedPatch : kubeadm.Patch);
+        KubernetesRelease release = Find(kubeadm);
+        return (kubernetes.Minor < kubeadm.Minor ? release.PreviousMinorEtcdTags : release.EtcdTags).At(kubeadm.Patch);
     }
+
+    /// <summary>The newest version of an etcd minor that any kubeadm installs; null if none installs that minor.</summary>
+    public static Version? NewestEtcd(int minor)
+        => All.SelectMany(r => r.EtcdTags).Select(tag => EtcdImage.VersionOf(tag.Tag)).Where(v => v?.Minor == minor).Max();
 
     private static KubernetesRelease Release(
         int minor,
@@ -106,6 +109,29 @@ internal static class KubernetesReleases
             PauseTag = pauseTag,
             CoreDnsTags = [.. coreDnsTags],
             EtcdTags = [.. etcdTags],
+            PreviousMinorEtcdTags = minor switch
+            {
+                14 => [(0, "3.2.24")],
+                16 => [(0, "3.3.10")],
+                17 => [(0, "3.3.17-0")],
+                19 => [(0, "3.4.3-0")],
+                22 => [(0, "3.4.13-0")],
+                34 => [(0, "3.5.21-0"), (2, "3.5.24-0")],
+                _ => [.. etcdTags],
+            },
+
+            // The golden files have the value of each release that conda-forge serves. The patch releases at which the value changes are
+            // from the table etcd_min_versions of kubesphere/kubekey.
+            MinimumExternalEtcd = minor switch
+            {
+                <= 27 => [(0, new(3, 2, 18))],
+                <= 30 => [(0, new(3, 4, 13))],
+                31 => [(0, new(3, 5, 11)), (14, new(3, 5, 24))],
+                32 => [(0, new(3, 5, 11)), (10, new(3, 5, 24))],
+                33 => [(0, new(3, 5, 11)), (6, new(3, 5, 21))],
+                34 => [(0, new(3, 5, 21)), (2, new(3, 5, 24))],
+                _ => [(0, new(3, 5, 24))],
+            },
             Shapes = [.. shapes],
             ApiVersions = minor switch
             {

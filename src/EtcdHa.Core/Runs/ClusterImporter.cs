@@ -80,10 +80,14 @@ internal sealed partial class ClusterImporter(
             ClusterId = await ClusterIdAsync(
                 hosts, seed, first, read.Topology, entries.First(e => e.Name == first.Settings["name"]), cancellationToken),
             Ssh = known.Ssh,
+            ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, first.KubeadmConfig ?? ""),
             Members =
             [
-                .. InConfiguredOrder(read.Topology, first.KubeadmConfig ?? "")
-                    .Select(m => m with { SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)) }),
+                .. InConfiguredOrder(read.Topology, first.KubeadmConfig ?? "").Select(m => m with
+                {
+                    SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)),
+                    ExtraArgs = InConfiguredOrder(m.ExtraArgs, found[m.Name].Host.KubeadmConfig ?? ""),
+                }),
             ],
         };
 
@@ -139,6 +143,15 @@ internal sealed partial class ClusterImporter(
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
 
         int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
+    }
+
+    // Many kubeadm releases sort the manifest's flags. Only kubeadmcfg.yaml then has the order in which the arguments were given.
+    private static EtcdNameValue[] InConfiguredOrder(IReadOnlyList<EtcdNameValue> arguments, string config)
+    {
+        return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
+
+        // A list item of v1beta4, or a map entry of an older API.
+        Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
     // Of several hosts with the key, the one that the known topology names is recorded. The other copies show as differences.

@@ -118,8 +118,7 @@ internal sealed partial record EtcdPodSpec
         value ?? throw new ArgumentException(
             $"The configuration does not say {name}, and the machine's own is not known here.", nameof(value));
 
-    // Before 1.16 it is IPv4's on every host (K: phases/etcd/local.go).
-    private string Loopback => Shape.ListensForMetrics && IpLiteral.IsIPv6(AdvertiseAddress) ? "::1" : "127.0.0.1";
+    private string Loopback => Shape.UsesIPv6Loopback && IpLiteral.IsIPv6(AdvertiseAddress) ? "::1" : "127.0.0.1";
 
     private EtcdNameValue[] MetricsArgument() =>
         [new(EtcdFlags.ListenMetricsUrls, "http://" + EtcdUrls.HostAndPort(Loopback, EtcdManifestShape.KubeadmMetricsPort))];

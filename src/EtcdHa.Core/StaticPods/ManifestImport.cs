@@ -44,7 +44,11 @@ internal static class ManifestImport
                 };
                 ValidatedTopology topology = KubeadmConfigImport.Join(
                     [.. found.Select(f => new KubeadmConfigFile(f.Member.Source, f.Config(common, token), []))]);
-                Candidate candidate = new(topology, Distance(topology.Topology, members), isDefaultTag, version);
+                (string Written, string Found)[] manifests = [.. members.Select(m => (Written(topology.Topology, m), m.Manifest))];
+                Candidate candidate = new(topology, manifests.Sum(m => Distance(m.Written, m.Found)), isDefaultTag, version)
+                {
+                    HasSameFlagOrder = manifests.All(m => m.Written == m.Found || FlagOrder.Like(m.Written, m.Found) == m.Written),
+                };
                 best = best is null || candidate.IsBetterThan(best, settings) ? candidate : best;
             }
             catch (EtcdTopologyException e)
@@ -58,14 +62,17 @@ internal static class ManifestImport
         return read with { Warnings = [.. found.SelectMany(f => f.Losses), .. read.Warnings] };
     }
 
-    // The lines that the topology's manifests have and the found ones have not, and the other way round.
-    private static int Distance(EtcdTopology topology, IReadOnlyList<FoundMember> members) => members.Sum(member =>
+    private static string Written(EtcdTopology topology, FoundMember member)
+        => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
+
+    // The lines that only one of the manifests has. The order of different flags does not count.
+    private static int Distance(string written, string found)
     {
-        string written = EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
         string[] ours = written.Split('\n');
-        string[] theirs = member.Manifest.Split('\n');
-        return written == member.Manifest ? 0 : 1 + ours.Except(theirs).Count() + theirs.Except(ours).Count();
-    });
+        string[] theirs = found.Split('\n');
+        int lines = ours.Except(theirs).Count() + theirs.Except(ours).Count();
+        return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
+    }
 
     // Every version that has the image, else the newest of each minor; and those that the hosts speak of.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, FoundSettings settings)
@@ -125,14 +132,17 @@ internal static class ManifestImport
 
     private sealed record Candidate(ValidatedTopology Topology, int Distance, bool IsDefaultTag, KubernetesVersion Version)
     {
+        public required bool HasSameFlagOrder { get; init; }
+
         public bool IsBetterThan(Candidate other, FoundSettings settings) => Rank(settings).CompareTo(other.Rank(settings)) > 0;
 
-        private (int, bool, bool, bool, bool, int, int) Rank(FoundSettings settings) => (
+        private (int, bool, bool, bool, bool, bool, int, int) Rank(FoundSettings settings) => (
             -Distance,
             settings.ConfiguredVersion == Version.ToString(),
             IsDefaultTag,
             settings.KubeletVersion == Version.ToString(),
             KubernetesVersion.TryParse(settings.KubeletVersion, out KubernetesVersion kubelet) && kubelet.Minor == Version.Minor,
+            HasSameFlagOrder,
             Version.Minor,
             Version.Patch);
     }
@@ -167,7 +177,7 @@ internal static class ManifestImport
                     new(InitialCluster, string.Join(',', Cluster.Select(m => $"{m.Name}={m.Url}"))),
                     .. token is null ? [] : new[] { new EtcdNameValue(MemberArguments.InitialClusterToken, token) },
                     .. AdvertisedUrl() is { } url ? new[] { new EtcdNameValue("advertise-client-urls", url) } : [],
-                    .. OwnArguments(defaults, KubernetesReleases.Find(KubernetesVersion.Parse(config.KubernetesVersion!), config.ImageTag)),
+                    .. OwnArguments(defaults),
                 ],
                 ExtraEnvs = [.. Pod.Environment.Where(e => !IsFlag(e, defaults))],
             };
@@ -185,13 +195,16 @@ internal static class ManifestImport
                 : throw Unsayable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // What kubeadm writes by itself is no extra argument, but where those come last and it stands among them.
-        private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults, KubernetesRelease release)
+        // One of kubeadm's defaults is an extra argument only if the flag is repeated, or if it stands among the extra arguments. Newer
+        // kubeadms put those after the sorted defaults; in any other order the position means nothing.
+        private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
-            bool areSorted = release.Shapes.At(0).SortsExtraArgs;
-            int first = areSorted ? Pod.Flags.Count
-                : Pod.Flags.TakeWhile(f => f.Name is not (InitialCluster or "advertise-client-urls")).Count();
-            return Pod.Flags.Where((flag, i) => !ArgumentRules.IsOwned(flag.Name) && (i > first || !defaults.Contains(flag)));
+            string[] leading =
+                [.. Pod.Flags.Select(f => f.Name).TakeWhile(name => name is not (InitialCluster or "advertise-client-urls"))];
+            bool extrasComeLast = leading.Contains("cert-file") && leading.Contains("peer-cert-file")
+                && leading.SequenceEqual(leading.Order(StringComparer.Ordinal));
+            return Pod.Flags.Where((flag, i) => !ArgumentRules.IsOwned(flag.Name)
+                && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
         }
 
         // etcd ends where a variable and a flag say the same: what is a flag in the topology's manifest cannot stay a variable.

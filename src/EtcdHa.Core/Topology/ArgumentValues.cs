@@ -60,7 +60,7 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // etcd takes the last value of its command line, but of feature-gates each (etcd: pkg/featuregate). kubeadm 1.31 sorts them before.
+    // etcd takes the last value of its command line, but of feature-gates each (etcd: pkg/featuregate). Some kubeadms sort them.
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;

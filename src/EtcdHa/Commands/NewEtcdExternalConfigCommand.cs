@@ -1,6 +1,7 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Files;
 using EtcdHa.Core.Kubeadm;
+using EtcdHa.Core.Releases;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -11,6 +12,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The document holds every member's client URL and the places, on the control-plane host, of etcd's CA certificate and of the API
 /// server's client certificate and key. Add controlPlaneEndpoint and the rest of the control plane's own settings to it.</para>
+/// <para>kubeadm refuses an external etcd below a minimum version, which depends on kubeadm's patch release. If the topology's etcd is too
+/// old for the control plane, a warning shows the Update-EtcdCluster command that upgrades it.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write the file</summary>
@@ -79,8 +82,13 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
         _seen.Add(Topology);
         this.Require(Topology, () =>
         {
-            EtcdExternalConfig config = ExternalConfigWriter.Write(
-                Topology, KubernetesVersion ?? Topology.KubernetesVersion, ApiVersion, CaFile, CertFile, KeyFile);
+            string version = KubernetesVersion ?? Topology.KubernetesVersion;
+            EtcdExternalConfig config = ExternalConfigWriter.Write(Topology, version, ApiVersion, CaFile, CertFile, KeyFile);
+            if (ExternalEtcdMinimum.Warning(Topology, version) is { } tooOld)
+            {
+                WriteWarning(tooOld);
+            }
+
             if (Path is null)
             {
                 WriteObject(config);

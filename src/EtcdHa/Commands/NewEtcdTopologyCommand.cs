@@ -269,6 +269,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
                 WriteWarning(warning);
             }
 
+            if (ExternalEtcdMinimum.Warning(validated.Topology, validated.Topology.KubernetesVersion) is { } tooOld)
+            {
+                WriteWarning(tooOld);
+            }
+
             WriteObject(validated.Topology);
         });
     }

@@ -30,6 +30,22 @@ public sealed class StaticPodInstallerTests
         Assert.Empty(_warnings);
     }
 
+    [Theory]
+    [InlineData(EtcdManifestGenerator.Native)]
+    [InlineData(EtcdManifestGenerator.Kubeadm)]
+    public async Task A_manifest_that_differs_only_in_flag_order_is_not_rewritten(EtcdManifestGenerator generator)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await InstallAsync(host);
+        string manifest = host.Read(MemberSteps.ManifestPath);
+        host.Write(MemberSteps.ManifestPath, StaticPods.FlagOrderTests.Reordered(manifest, 1), "600");
+        host.Write("~/kubeadmcfg.yaml", StaticPods.FlagOrderTests.Reordered(manifest, 0));
+        host.Install("kubeadm", "[ \"$1\" = version ] && echo v1.35.0 || cat > /etc/kubernetes/manifests/etcd.yaml");
+
+        Assert.Equal(EtcdChange.Unchanged, (await InstallAsync(host, generator: generator)).Status);
+        Assert.Equal(StaticPods.FlagOrderTests.Reordered(manifest, 1), host.Read(MemberSteps.ManifestPath));
+    }
+
     [Fact]
     public async Task The_manifest_folder_never_holds_anything_but_the_manifest()
     {

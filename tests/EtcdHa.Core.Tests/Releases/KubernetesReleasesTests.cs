@@ -136,7 +136,18 @@ public sealed class KubernetesReleasesTests
         Golden.Text($"kubeadm-{version}/images-list.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries),
         KubeadmImages.All(Samples.Page("v" + version)).Select(i => i.Image));
 
+    // The golden cases k8s-prev-minor cover the releases that conda-forge serves.
     [Theory]
+    [InlineData("v1.31.14", "v1.30.0", "3.5.24-0")]
+    [InlineData("v1.31.13", "v1.30.14", "3.5.15-0")]
+    [InlineData("v1.34.9", "v1.33.0", "3.5.24-0")]
+    [InlineData("v1.35.6", "v1.34.0", "3.6.6-0")]
+    public void The_kubeadm_release_decides_the_etcd_version_of_the_previous_minor(string kubeadm, string kubernetes, string tag) =>
+        Assert.Equal(tag, KubernetesReleases.EtcdTag(KubernetesVersion.Parse(kubernetes), KubernetesVersion.Parse(kubeadm)));
+
+    [Theory]
+    [InlineData("1.22.4")]
+    [InlineData("1.34.3")]
     [InlineData("1.36.3")]
     [InlineData("1.37.1")]
     public void Beside_an_external_etcd_the_images_are_what_kubeadm_lists(string version) => Assert.Equal(

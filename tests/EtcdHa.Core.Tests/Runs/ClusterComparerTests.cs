@@ -65,6 +65,23 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
+    public async Task Flag_order_is_no_drift_and_no_plan_or_run_rewrites_the_manifest()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+        string reordered = StaticPods.FlagOrderTests.Reordered(cluster.Host.Read(MemberSteps.ManifestPath), 0);
+        cluster.Host.Write(MemberSteps.ManifestPath, reordered, "600");
+
+        Assert.Equal([NotRunning], await CompareAsync(cluster));
+        EtcdPlan plan = await cluster.PlanAsync();
+        Assert.Equal([], plan.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => $"{s}"));
+        await cluster.RunAsync(plan);
+        Assert.Equal(reordered, cluster.Host.Read(MemberSteps.ManifestPath));
+
+        cluster.Host.Write(MemberSteps.ManifestPath, reordered.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
+        Assert.DoesNotContain("--name", (await RowsAsync(cluster)).Single(r => r.Kind == EtcdDifferenceKind.Manifest).Actual, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_certificate_is_judged_by_what_it_says_also_without_a_staging_folder()
     {
         await using TestCluster cluster = await BuiltAsync();

@@ -37,6 +37,22 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
+    public async Task Extra_arguments_keep_the_order_of_the_kubeadm_configuration_when_the_manifest_sorts_them()
+    {
+        EtcdNameValue[] arguments = [new("quota-backend-bytes", "8589934592"), new("auto-compaction-retention", "1h")];
+        await using TestCluster cluster = await BuiltAsync(2, t => t with { KubernetesVersion = "v1.34.3", ExtraArgs = arguments });
+        foreach (TestHost host in cluster.Topology.Members.Select(m => cluster[m.Name]))
+        {
+            host.Write(MemberSteps.ManifestPath, StaticPods.FlagOrderTests.Reordered(host.Read(MemberSteps.ManifestPath), 0), "600");
+        }
+
+        cluster.Topology = Assert.IsType<ImportedCluster>(await ImportAsync(cluster)).Topology;
+
+        Assert.Equal("v1.34.3", cluster.Topology.KubernetesVersion);
+        Assert.Equal(arguments, cluster.Topology.ExtraArgs);
+    }
+
+    [Fact]
     public async Task The_CAs_key_comes_when_it_is_asked_for_from_the_host_that_has_it()
     {
         await using TestCluster cluster = await BuiltAsync(2);
@@ -105,9 +121,10 @@ public sealed class ClusterImporterTests
         Assert.Equal(("infra0", "EtcdOfOther"), (member.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
     }
 
-    private static async Task<TestCluster> BuiltAsync(int members)
+    private static async Task<TestCluster> BuiltAsync(int members, Func<EtcdTopology, EtcdTopology>? change = null)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = change?.Invoke(cluster.Topology) ?? cluster.Topology;
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
         foreach (EtcdMember member in cluster.Topology.Members)
         {

@@ -85,6 +85,20 @@ public sealed class KubeadmConfigCommandTests : CommandTest
         Assert.Equal(EtcdChange.Updated, One<EtcdExternalConfig>("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3 -Force").Status);
     }
 
+    [Theory]
+    [InlineData("-KubernetesVersion v1.34.3 -ImageTag 3.5.16-0", "", 1, 1)]
+    [InlineData("-KubernetesVersion v1.33.4", "-KubernetesVersion v1.34.3", 0, 1)]
+    [InlineData("-KubernetesVersion v1.33.4", "-KubernetesVersion v1.34.0", 0, 0)]
+    [InlineData("-KubernetesVersion v1.34.3 -ImageTag 3.5.24-0", "", 0, 0)]
+    public void An_etcd_that_kubeadm_would_refuse_is_a_warning_with_the_upgrade_command(string topology, string config, int ofTopology, int ofConfig)
+    {
+        Run($"$null = {Page} {topology} -WarningVariable first | New-EtcdExternalConfig {config} -WarningVariable second");
+
+        const string Count = "@({0} | Where-Object Message -like '*Update-EtcdCluster -EtcdVersion 3.5.24*').Count";
+        Assert.Equal(ofTopology, One<int>(Count.Replace("{0}", "$first", StringComparison.Ordinal)));
+        Assert.Equal(ofConfig, One<int>(Count.Replace("{0}", "$second", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void The_results_of_a_step_give_one_external_config_a_cluster() =>
         Assert.Single(All<EtcdExternalConfig>($"{Page} | New-EtcdKubeadmConfig | New-EtcdExternalConfig"));

@@ -1,8 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.StaticPods;
-using EtcdHa.Core.Topology;
 using static EtcdHa.Core.Hosts.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Hosts.Preflight;
@@ -13,11 +10,11 @@ internal sealed class ManifestCheck : IHostCheck
     public static IReadOnlyList<HostStep> Steps { get; } =
         [new FileStep(MemberSteps.ManifestPath, default, HostStep.RootOwner, MemberSteps.PrivateFileMode, "")];
 
-    public HostQuery Query(PreflightSubject subject) => ManifestFolder.Query with { Steps = Steps };
+    public HostQuery Query(PreflightSubject subject) => ManifestFolder.Query with { Steps = Steps, Needs = [HostEtcd.ManifestQuery] };
 
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
-        yield return OfManifest(subject, answer.State.Paths[MemberSteps.ManifestPath]) with { Target = MemberSteps.ManifestPath };
+        yield return OfManifest(subject, answer) with { Target = MemberSteps.ManifestPath };
         if (answer.Of(ManifestFolder.Query) is not { } folder)
         {
             yield return Untold(EtcdHostCheckKind.ManifestFolder, "what is in the manifest folder");
@@ -41,20 +38,19 @@ internal sealed class ManifestCheck : IHostCheck
         }
     }
 
-    private static CheckResult OfManifest(PreflightSubject subject, PathState found)
+    private static CheckResult OfManifest(PreflightSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Manifest;
         const string Remedy = "Install-EtcdStaticPod replaces it, which starts etcd anew.";
         const string Empty = "is empty, as a power cut leaves a file that was not synced";
+        PathState found = answer.State.Paths[MemberSteps.ManifestPath];
+        string? text = answer.Of(HostEtcd.ManifestQuery);
         string desired = EtcdManifest.Write(subject.Topology, subject.Member);
         return found.Kind == PathKind.Absent ? Pass(Kind, "not there yet")
             : found.Kind != PathKind.File ? Error(Kind, "is no regular file", "Move it out of the folder.")
-            : found.Sha256 == Sha256(desired) || found.Sha256 == Sha256(InitialClusterState.Opposite(desired))
-                ? Pass(Kind, "there, and the topology's own")
-            : Warn(Kind, found.Sha256 == Sha256("") ? Empty : "there, and not what the topology makes", Remedy)
+            : FoundingFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "there, and the topology's own")
+            : Warn(Kind, text is "" ? Empty : "there, and not what the topology makes", Remedy)
                 with
             { IsMended = true };
     }
-
-    private static string Sha256(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))).ToLowerInvariant();
 }

@@ -172,13 +172,20 @@ public sealed class HostCheckTests
     public void Fault11_Manifest()
     {
         PreflightSubject subject = Subject();
-        string own = Sha256(Core.StaticPods.EtcdManifest.Write(subject.Topology, subject.Member));
-        Assert.Equal("Passed: there, and the topology's own", OfManifest(File(own)));
-        Assert.Equal("Warning: there, and not what the topology makes", OfManifest(File("ab")));
-        Assert.Equal("Warning: is empty, as a power cut leaves a file that was not synced", OfManifest(File(Sha256(""))));
-        Assert.Equal("Error: is no regular file", OfManifest(Told.Directory));
+        string own = Core.StaticPods.EtcdManifest.Write(subject.Topology, subject.Member);
+        Assert.Equal("Passed: there, and the topology's own", OfManifest(own));
+        Assert.Equal("Passed: there, and the topology's own", OfManifest(StaticPods.FlagOrderTests.Reordered(own, 0)));
+        Assert.Equal("Warning: there, and not what the topology makes", OfManifest("ab"));
+        Assert.Equal("Warning: is empty, as a power cut leaves a file that was not synced", OfManifest(""));
+        Assert.Equal("Error: is no regular file", OfState("", Told.Directory));
 
-        string OfManifest(PathState state) => Line(new ManifestCheck().Evaluate(subject, Facts("folder|", null, (MemberSteps.ManifestPath, state))).First());
-        static string Sha256(string text) => Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(text))).ToLowerInvariant();
+        string OfManifest(string text)
+        {
+            byte[] bytes = System.Text.Encoding.UTF8.GetBytes(text);
+            return OfState(Convert.ToBase64String(bytes), File(Core.Pki.Sha256Sum.Of(bytes)));
+        }
+
+        string OfState(string base64, PathState state)
+            => Line(new ManifestCheck().Evaluate(subject, Facts($"folder|\nmanifest|{base64}", null, (MemberSteps.ManifestPath, state))).First());
     }
 }

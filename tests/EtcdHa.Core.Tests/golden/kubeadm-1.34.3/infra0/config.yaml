@@ -1,0 +1,31 @@
+apiVersion: "kubeadm.k8s.io/v1beta4"
+kind: InitConfiguration
+nodeRegistration:
+    name: infra0
+localAPIEndpoint:
+    advertiseAddress: 10.0.0.6
+---
+apiVersion: "kubeadm.k8s.io/v1beta4"
+kind: ClusterConfiguration
+kubernetesVersion: v1.34.3
+etcd:
+    local:
+        serverCertSANs:
+        - "10.0.0.6"
+        peerCertSANs:
+        - "10.0.0.6"
+        extraArgs:
+        - name: initial-cluster
+          value: infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380
+        - name: initial-cluster-state
+          value: new
+        - name: name
+          value: infra0
+        - name: listen-peer-urls
+          value: https://10.0.0.6:2380
+        - name: listen-client-urls
+          value: https://10.0.0.6:2379
+        - name: advertise-client-urls
+          value: https://10.0.0.6:2379
+        - name: initial-advertise-peer-urls
+          value: https://10.0.0.6:2380
