@@ -10,7 +10,7 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The manifest is the one that kubeadm init phase etcd local writes, byte for byte, or is written by kubeadm on the host with
 /// -Generator Kubeadm. It is renamed into the folder, never written there: the kubelet runs every file it finds. The data directory is made
-/// with mode 0700.</para>
+/// with mode 0700. A manifest that differs only in the order of its flags is left as it is.</para>
 /// <para>The member's files are checked first over the same connection, and a host whose files are wrong is refused. Hosts where no etcd
 /// runs are started together, because a new cluster forms only when a majority is up.</para>
 /// <para>A member that runs and whose manifest changes is restarted, one at a time, the leader last, each only when the others have served

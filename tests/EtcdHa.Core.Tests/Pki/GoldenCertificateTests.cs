@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Releases;
@@ -7,6 +8,9 @@ namespace EtcdHa.Core.Tests.Pki;
 /// <summary>Every golden case with certificates, those added later too.</summary>
 public class GoldenCertificateTests
 {
+    // Generating an RSA key for each certificate of each case would take minutes.
+    private static readonly ConcurrentDictionary<(EtcdKeyAlgorithm, bool), byte[]> Keys = new();
+
     public static IEnumerable<TheoryDataRow<string>> Cases()
         => GoldenCase.WithCertificates.Select(name => new TheoryDataRow<string>(name)
         {
@@ -27,14 +31,15 @@ public class GoldenCertificateTests
     {
         EtcdTopology topology = golden.CertificateTopology();
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
-        using PemWithKey authority = CertificateFactory.CreateAuthority(topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules);
+        using PemWithKey authority = CertificateFactory.CreateAuthority(topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, a => SharedKey(a, ofAuthority: true));
+        using PrivateKey key = SharedKey(topology.KeyAlgorithm, ofAuthority: false);
         using IssuingAuthority issuer = Make.Issuer(authority);
         string theirAuthority = golden.Certificate(KubeadmCertificates.AuthorityName);
         List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.AuthorityName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(authority.Pem))];
         foreach (CertificateProfile profile in golden.Leaves())
         {
             // kubeadm made each in a process of its own, some time after the CA.
-            using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
+            using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
             outlines.Add((
                 profile.Name,
                 DerOutline.OfLeaf(golden.Certificate(profile.Name), theirAuthority, rules.LeafBackdating is null),
@@ -42,6 +47,16 @@ public class GoldenCertificateTests
         }
 
         return outlines;
+    }
+
+    private static PrivateKey SharedKey(EtcdKeyAlgorithm algorithm, bool ofAuthority)
+    {
+        byte[] pem = Keys.GetOrAdd((algorithm, ofAuthority), _ =>
+        {
+            using PrivateKey key = PrivateKey.Generate(algorithm);
+            return key.ExportPem();
+        });
+        return PrivateKey.TryRead(pem, out _)!;
     }
 
     [Theory]
