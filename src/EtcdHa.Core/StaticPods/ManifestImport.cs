@@ -74,7 +74,7 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Every version that has the image, else the newest of each minor; and those that the hosts speak of.
+    // Every kubeadm that installs the image, else the newest of each minor; and those that the hosts speak of.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, FoundSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -85,7 +85,8 @@ internal static class ManifestImport
 
         (KubernetesRelease Release, int Patch)[] all =
             [.. KubernetesReleases.All.SelectMany(r => Enumerable.Range(0, r.CheckedPatch + 1), (release, patch) => (release, patch))];
-        (KubernetesRelease Release, int Patch)[] fitting = [.. all.Where(v => v.Release.EtcdTag(v.Patch) == tag)];
+        (KubernetesRelease Release, int Patch)[] fitting =
+            [.. all.Where(v => v.Release.EtcdTag(v.Patch) == tag || v.Release.PreviousMinorEtcdTags.At(v.Patch) == tag)];
         string?[] named = [settings.ConfiguredVersion, settings.KubeletVersion];
         return from v in (fitting.Length > 0 ? fitting : all.Where(v => v.Patch == v.Release.CheckedPatch))
                    .Union(all.Where(v => named.Contains($"v1.{v.Release.Minor}.{v.Patch}")))
