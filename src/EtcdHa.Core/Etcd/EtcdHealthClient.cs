@@ -8,7 +8,8 @@ using Grpc.Core;
 namespace EtcdHa.Core.Etcd;
 
 /// <summary>The health of members over gRPC with mutual TLS. It keeps nothing between calls and may be used from several threads.</summary>
-internal sealed class EtcdHealthClient : IEtcdHealthClient
+/// <param name="clock">Runs the command timeout; null: the system clock.</param>
+internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
 {
     /// <summary>etcdctl's <c>--command-timeout</c>: 5 s.</summary>
     public static readonly TimeSpan DefaultCommandTimeout = TimeSpan.FromSeconds(5);
@@ -27,7 +28,8 @@ internal sealed class EtcdHealthClient : IEtcdHealthClient
         CancellationToken cancellationToken = default)
     {
         TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
-        using CancellationTokenSource limit = Limit(timeout, cancellationToken);
+        using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         long start = Stopwatch.GetTimestamp();
         EtcdEndpointHealth row = new() { Endpoint = endpoint.ToString(), Healthy = false, Took = TimeSpan.Zero };
         try
@@ -143,12 +145,13 @@ internal sealed class EtcdHealthClient : IEtcdHealthClient
             EtcdHealthText.Id(member.ID), RemoteText.Clean(member.Name), [.. member.PeerURLs], [.. member.ClientURLs], member.IsLearner))];
     }
 
-    private static async Task<T> CallAsync<T>(
+    private async Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, string errorId, string what,
         Func<EtcdConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
-        using CancellationTokenSource limit = Limit(timeout, cancellationToken);
+        using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         string reason;
         Exception cause;
         try
@@ -174,14 +177,12 @@ internal sealed class EtcdHealthClient : IEtcdHealthClient
         throw new EtcdClusterException(cause, errorId, endpoint, reason) { Subject = endpoint.ToString() };
     }
 
-    private static CancellationTokenSource Limit(TimeSpan timeout, CancellationToken cancellation)
+    private CancellationTokenSource Deadline(TimeSpan timeout, CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(1));
         cancellation.ThrowIfCancellationRequested();
-        var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(timeout);
-        return limit;
+        return new CancellationTokenSource(timeout, clock ?? TimeProvider.System);
     }
 
     /// <summary>The linearizable read, of a count only: somebody's key "health" stays where it is. An election is waited for. A learner
