@@ -2,8 +2,8 @@ using Xunit.v3;
 
 namespace EtcdHa.Testing;
 
-/// <summary>Keeps a test out of <c>build.ps1 -Task Unit</c>, because it needs root, a Linux program or a server process, or takes seconds.
-/// <c>-Task Test</c> runs it.</summary>
+/// <summary>Keeps a test out of <c>build.ps1 -Task Unit</c>, because it needs root, a Linux program or a server process, works only on Unix,
+/// or takes seconds. <c>-Task Test</c> runs it.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class IntegrationAttribute : Attribute, ITraitAttribute
 {
@@ -15,4 +15,27 @@ public sealed class IntegrationAttribute : Attribute, ITraitAttribute
 public sealed class SoakAttribute : Attribute, ITraitAttribute
 {
     public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("tier", "soak")];
+}
+
+internal static class Tier
+{
+    private static bool IsSoak => TestContext.Current.Test?.Traits.GetValueOrDefault("tier")?.Contains("soak") == true;
+
+    /// <summary>The number of cases for a property test: all of them in a Soak test, otherwise a tenth.</summary>
+    public static int Cases(int all) => IsSoak ? all : all / 10;
+
+    /// <summary>All cases in a Soak test, otherwise the first of every <paramref name="step"/> cases.</summary>
+    public static IEnumerable<T> Sample<T>(IEnumerable<T> all, int step) => IsSoak ? all : all.Where((_, i) => i % step == 0);
+
+    /// <summary>Fails a Unit test. Call it from every helper that needs root, a Linux program or a server process.</summary>
+    public static void RequireIntegration()
+    {
+        // A class fixture starts before the first test, so only its class is known.
+        IReadOnlyDictionary<string, IReadOnlyCollection<string>>? traits = TestContext.Current.Test?.Traits ?? TestContext.Current.TestClass?.Traits;
+        bool isLabTest = typeof(Tier).Assembly.GetName().Name == "EtcdHa.Lab.Tests";
+        if (!isLabTest && traits?.ContainsKey("tier") == false)
+        {
+            throw new InvalidOperationException("This test starts a process, which a Unit test must not do. Mark it or its class [Integration].");
+        }
+    }
 }

@@ -1,15 +1,19 @@
 using System.Security;
 using EtcdHa.Core.Backups;
+using EtcdHa.Core.Pki;
 using EtcdHa.Core.Tests.Hosts;
+using EtcdHa.Core.Tests.Pki;
 using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Backups;
 
+[Integration]
 public sealed class EncryptedSnapshotTests : IDisposable
 {
     private static readonly string Snapshot = Golden.PathOf("snapshots/3.5.16/snapshot.db");
 
     private readonly TemporaryFolder _files = new();
+    private int _recipients;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -85,8 +89,13 @@ public sealed class EncryptedSnapshotTests : IDisposable
         return secret;
     }
 
-    private void MakeRecipient(string name) => Assert.Equal(0, TestHost.Run(
-        "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=" + name, "-keyout", _files[name + ".key"], "-out", _files[name + ".crt"]));
+    private void MakeRecipient(string name)
+    {
+        using PemWithKey made = CertificateFactory.CreateAuthority(
+            EtcdKeyAlgorithm.Rsa2048, Make.Now, Make.Year, newKey: algorithm => Make.SharedKey(algorithm, _recipients++));
+        File.WriteAllText(_files[name + ".key"], Make.KeyText(made));
+        Assert.Equal(0, TestHost.Run("openssl", "req", "-x509", "-key", _files[name + ".key"], "-subj", "/CN=" + name, "-out", _files[name + ".crt"]));
+    }
 
     private Task EncryptAsync(string to, params string[] recipients) => EncryptedSnapshot.EncryptAsync(
         Snapshot, _files[to], recipients.Select(r => _files[r + ".crt"]), _ => { }, Token);

@@ -6,6 +6,7 @@ using Grpc.Core;
 namespace EtcdHa.Core.Tests.Etcd;
 
 /// <summary>Servers of every etcd 3 answer with what they have, and nothing else is expected of them.</summary>
+[Integration]
 public sealed class EtcdGenerationTests : IDisposable
 {
     private static readonly ResponseHeader Header = new() { ClusterId = 0xb820765565247b8f, MemberId = 0xf4b8d9506752fd3, RaftTerm = 2 };

@@ -10,6 +10,7 @@ using Grpc.Core;
 namespace EtcdHa.Core.Tests.Etcd;
 
 /// <summary>The client against real etcd.</summary>
+[Integration]
 public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster shared)
     : IClassFixture<EtcdHealthClientTests.SharedCluster>, IAsyncLifetime
 {
@@ -34,7 +35,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         Assert.All(rows, row => Assert.InRange(row.CertificateNotAfter!.Value, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1)));
         Assert.Single(rows.Select(row => (row.ClusterId, row.LeaderId, row.RaftTerm, row.Version)).Distinct());
         Assert.Equal(rows.Single(row => row.IsLeader == true).MemberId, rows[0].LeaderId);
-        Assert.All(rows, row => Assert.InRange(row.Took, TimeSpan.FromTicks(1), TimeSpan.FromSeconds(5)));
+        Assert.All(rows, row => Assert.NotEqual(default, row.Took));
         await AssertAgreesWithEtcdctlAsync(_cluster, rows);
         string[] status = (await _cluster.EtcdctlAsync("endpoint", "status")).Split('\n');
         Assert.All(rows, row => Assert.Contains(
@@ -65,11 +66,11 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client();
 
-        IReadOnlyList<EtcdClusterMember> members = await _client.ListMembersAsync(_cluster.Endpoints[1], credentials);
+        IReadOnlyList<EtcdClusterMember> members = await _client.ListMembersAsync(_cluster.Endpoints[1], credentials, HangGuard.Limit);
 
         Assert.Equal(["infra0", "infra1", "infra2"], members.Select(member => member.Name).Order());
         Assert.Equal(_cluster.Endpoints.Select(endpoint => endpoint.ToString()), members.OrderBy(member => member.Name).SelectMany(member => member.ClientUrls));
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[1], credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[1], credentials, HangGuard.Limit);
         Assert.Equal("infra1", members.Single(member => member.Id == row.MemberId).Name);
     }
 
@@ -83,14 +84,12 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         (int hangs, int other) = ((leader + 1) % 3, (leader + 2) % 3);
         Process.Start("kill", ["-STOP", $"{cluster.ProcessId(hangs)}"]).WaitForExit();
 
-        long start = Stopwatch.GetTimestamp();
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
-            () => _client.MoveLeaderAsync(cluster.Endpoints[leader], credentials, rows[hangs].MemberId!));
+            () => _client.MoveLeaderAsync(cluster.Endpoints[leader], credentials, rows[hangs].MemberId!).Guarded());
         Assert.Equal("EtcdLeaderNotMoved", error.ErrorId);
-        Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(10));
 
-        await _client.MoveLeaderAsync(cluster.Endpoints[leader], credentials, rows[other].MemberId!);
-        Assert.Equal(rows[other].MemberId, (await _client.CheckAsync(cluster.Endpoints[other], credentials)).LeaderId);
+        await _client.MoveLeaderAsync(cluster.Endpoints[leader], credentials, rows[other].MemberId!, HangGuard.Limit);
+        Assert.Equal(rows[other].MemberId, (await _client.CheckAsync(cluster.Endpoints[other], credentials, HangGuard.Limit)).LeaderId);
     }
 
     [Fact]
@@ -108,18 +107,18 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         await AssertAgreesWithEtcdctlAsync(cluster, rows);
 
         cluster.Kill(1);
-        var watch = Stopwatch.StartNew();
-        rows = await cluster.CheckAllAsync(credentials, TimeSpan.FromSeconds(3));
 
-        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(2.9), TimeSpan.FromSeconds(15));
+        // The last member reports a leader until its election timer expires.
+        await cluster.WaitAsync(all => (rows = all)[0] is { Version: not null, LeaderId: null });
+
         Assert.All(rows, row => Assert.False(row.Healthy));
         Assert.Equal("context deadline exceeded (etcdserver: no leader)", rows[0].Error);
         Assert.NotNull(rows[0].Version);
         Assert.NotNull(rows[0].RaftTerm);
         Assert.Null(rows[0].LeaderId);
         Assert.False(rows[0].IsLeader);
-        Assert.Equal(3, (await _client.ListMembersAsync(cluster.Endpoints[0], credentials)).Count);
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(cluster.Endpoints[1], credentials));
+        Assert.Equal(3, (await _client.ListMembersAsync(cluster.Endpoints[0], credentials, HangGuard.Limit)).Count);
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(cluster.Endpoints[1], credentials, HangGuard.Limit));
         Assert.Equal("EtcdMemberListFailed", error.ErrorId);
         Assert.Contains("connection refused", error.Message, StringComparison.Ordinal);
     }
@@ -132,10 +131,10 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using EtcdConnection connection = await EtcdConnection.OpenAsync(single.Endpoints[0], credentials, CancellationToken.None);
         await connection.Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { "https://127.0.0.1:1" }, IsLearner = true });
 
-        EtcdClusterMember added = (await _client.ListMembersAsync(single.Endpoints[0], credentials)).Single(member => member.IsLearner);
+        EtcdClusterMember added = (await _client.ListMembersAsync(single.Endpoints[0], credentials, HangGuard.Limit)).Single(member => member.IsLearner);
 
         Assert.Equal(("", 0), (added.Name, added.ClientUrls.Count));
-        Assert.True((await _client.CheckAsync(single.Endpoints[0], credentials)).Healthy);
+        Assert.True((await _client.CheckAsync(single.Endpoints[0], credentials, HangGuard.Limit)).Healthy);
     }
 
     [Fact]
@@ -158,7 +157,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using var other = new TestCa();
         using EtcdClientCredentials credentials = other.Client(clientCa: _ca);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
         Assert.Equal("server certificate is not signed by the etcd CA (its issuer is CN=etcd-ca)", row.Error);
         Assert.False(row.Healthy);
@@ -170,11 +169,10 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using var other = new TestCa();
         using EtcdClientCredentials credentials = _ca.Client(clientCa: other);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, TimeSpan.FromSeconds(30));
+        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
 
         Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it is not signed by the etcd CA \(its issuer is CN=etcd-ca\)$", row.Error);
-        Assert.InRange(row.Took, TimeSpan.Zero, TimeSpan.FromSeconds(15));
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(_cluster.Endpoints[0], credentials));
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit));
         Assert.Contains("server refused the client certificate", error.Message, StringComparison.Ordinal);
     }
 
@@ -183,7 +181,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client(notAfter: new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
         Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it expired on 2025-01-02T03:04:05Z$", row.Error);
     }
@@ -193,7 +191,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client(clientAuth: false);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
         Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it is not for client authentication", row.Error);
     }
@@ -224,10 +222,9 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         Assert.Equal(
             $"server certificate is not valid for 10.0.0.6 (valid for localhost, infra0.example.com, {_cluster.Addresses[0]})", wrong.Error);
         Assert.Equal(3, relay.Accepted);
-        await Task.Delay(200);
-        Assert.Equal(0, relay.Open);
+        await HangGuard.UntilAsync(() => relay.Open == 0);
 
-        Task<EtcdEndpointHealth> CheckAsync(string url) => _client.CheckAsync(new EtcdEndpoint(new Uri(url), relay.DialAsync), credentials);
+        Task<EtcdEndpointHealth> CheckAsync(string url) => _client.CheckAsync(new EtcdEndpoint(new Uri(url), relay.DialAsync), credentials, HangGuard.Limit);
     }
 
     [Fact]
@@ -246,7 +243,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
             Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
         }
 
-        EtcdEndpointHealth row = await _client.CheckAsync(single.Endpoints[0], credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(single.Endpoints[0], credentials, HangGuard.Limit);
 
         Assert.True(row.Healthy, row.Error);
     }
@@ -278,7 +275,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         HttpClient.DefaultProxy = new WebProxy("http://127.0.0.1:9");
         try
         {
-            EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials);
+            EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
             Assert.True(row.Healthy, row.Error);
         }

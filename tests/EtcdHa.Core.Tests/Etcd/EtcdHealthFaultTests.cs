@@ -1,24 +1,29 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using EtcdHa.Core.Etcd;
+using Microsoft.Extensions.Time.Testing;
 
 namespace EtcdHa.Core.Tests.Etcd;
 
 /// <summary>Peers that are not a healthy etcd; none of these needs etcd.</summary>
 public sealed class EtcdHealthFaultTests : IDisposable
 {
-    // The timeout of what must not wait for it: a machine under load takes its time, but not this long.
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
-
     private readonly TestCa _ca = new();
     private readonly EtcdClientCredentials _credentials;
-    private readonly EtcdHealthClient _client = new();
 
-    public EtcdHealthFaultTests() => _credentials = _ca.Client();
+    // No timeout expires unless the test advances this clock.
+    private readonly FakeTimeProvider _clock = new();
+    private readonly EtcdHealthClient _client;
+    private readonly TaskCompletionSource _isWaiting = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public EtcdHealthFaultTests()
+    {
+        _credentials = _ca.Client();
+        _client = new EtcdHealthClient(_clock);
+    }
 
     public void Dispose()
     {
@@ -26,6 +31,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
         _ca.Dispose();
     }
 
+    [Integration]
     [Fact]
     public async Task A_port_nobody_listens_on_is_refused_at_once()
     {
@@ -33,63 +39,50 @@ public sealed class EtcdHealthFaultTests : IDisposable
         unused.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         int port = ((IPEndPoint)unused.LocalEndPoint!).Port;
 
-        EtcdEndpointHealth row = await _client.CheckAsync(new EtcdEndpoint(new Uri($"https://127.0.0.1:{port}")), _credentials, Long);
+        EtcdEndpointHealth row = await _client.CheckAsync(new EtcdEndpoint(new Uri($"https://127.0.0.1:{port}")), _credentials).Guarded();
 
         Assert.Equal($"dial tcp 127.0.0.1:{port}: connect: connection refused", row.Error);
-        Assert.InRange(row.Took, TimeSpan.FromTicks(1), Long / 2);
+        Assert.NotEqual(default, row.Took);
     }
 
     [Fact]
     public async Task A_peer_that_accepts_and_stays_silent_costs_the_timeout_and_no_more()
     {
-        await using var silent = TestListener.Silent();
-        var watch = Stopwatch.StartNew();
+        await using var silent = TestListener.Start(StaySilentAsync);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(silent), _credentials, TimeSpan.FromSeconds(1));
+        EtcdEndpointHealth row = await TimeOutAsync(Endpoint(silent));
 
         Assert.Equal("context deadline exceeded (TLS handshake)", row.Error);
-        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(0.9), Long / 2);
-        Assert.InRange(row.Took, TimeSpan.FromSeconds(0.9), Long / 2);
     }
 
+    [Integration]
     [Fact]
     public async Task A_peer_that_falls_silent_after_the_handshake_costs_the_timeout_and_no_more()
     {
-        await using TestListener silent = Tls(acceptClient: true, (tls, stop) => tls.CopyToAsync(Stream.Null, stop));
-        var watch = Stopwatch.StartNew();
+        await using TestListener silent = Tls(acceptClient: true, StaySilentAsync);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(silent), _credentials, TimeSpan.FromSeconds(1));
+        EtcdEndpointHealth row = await TimeOutAsync(Endpoint(silent));
 
         Assert.Equal("context deadline exceeded", row.Error);
-        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(0.9), Long / 2);
     }
 
-    [Fact]
-    public async Task Cancelling_ends_a_check_at_once()
+    [Integration]
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Cancelling_ends_a_call_before_its_timeout(bool afterHandshake, bool listsMembers)
     {
-        await using var silent = TestListener.Silent();
-        using var cancel = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));
-        var watch = Stopwatch.StartNew();
+        await using TestListener silent = afterHandshake ? Tls(acceptClient: true, StaySilentAsync) : TestListener.Start(StaySilentAsync);
+        using var cancel = new CancellationTokenSource();
+        Task call = listsMembers
+            ? _client.ListMembersAsync(Endpoint(silent), _credentials, HangGuard.Never, cancel.Token)
+            : _client.CheckAsync(Endpoint(silent), _credentials, HangGuard.Never, cancel.Token);
+        await _isWaiting.Task.Guarded();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => _client.CheckAsync(Endpoint(silent), _credentials, Long, cancel.Token));
+        await cancel.CancelAsync();
 
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, Long / 2);
-    }
-
-    [Fact]
-    public async Task Cancelling_ends_a_read_that_waits_at_once()
-    {
-        await using TestListener silent = Tls(acceptClient: true, (tls, stop) => tls.CopyToAsync(Stream.Null, stop));
-        using var cancel = new CancellationTokenSource(TimeSpan.FromMilliseconds(400));
-        var watch = Stopwatch.StartNew();
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => _client.CheckAsync(Endpoint(silent), _credentials, Long, cancel.Token));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => _client.ListMembersAsync(Endpoint(silent), _credentials, Long, cancel.Token));
-
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, Long / 2);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call.Guarded());
     }
 
     [Fact]
@@ -98,7 +91,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
         await using var plain = TestListener.Start(async (stream, stop) =>
             await stream.WriteAsync(Encoding.ASCII.GetBytes("HTTP/1.0 400 Bad Request\r\n\r\nClient sent no TLS\n"), stop));
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(plain), _credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(plain), _credentials).Guarded();
 
         Assert.Equal("server does not speak TLS", row.Error);
     }
@@ -108,7 +101,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     {
         await using var closing = TestListener.Start((_, _) => Task.CompletedTask);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(closing), _credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(closing), _credentials).Guarded();
 
         Assert.Equal("server closed the connection during the TLS handshake", row.Error);
     }
@@ -119,7 +112,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
         EtcdEndpoint closed = new(new Uri("https://10.0.0.6:2379"), (host, port, _) =>
             throw new EtcdSshException("SshUnreachableFromJumpHost", $"{host}:{port}", "ubuntu@10.0.0.10", "Connection refused"));
 
-        EtcdEndpointHealth row = await _client.CheckAsync(closed, _credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(closed, _credentials).Guarded();
 
         Assert.Equal("10.0.0.6:2379 cannot be reached from ubuntu@10.0.0.10: Connection refused.", row.Error);
     }
@@ -129,41 +122,45 @@ public sealed class EtcdHealthFaultTests : IDisposable
     {
         EtcdEndpoint silent = new(new Uri("https://10.0.0.6:2379"), async (_, _, stop) =>
         {
+            _isWaiting.SetResult();
             await Task.Delay(Timeout.Infinite, stop);
             return Stream.Null;
         });
 
-        EtcdEndpointHealth row = await _client.CheckAsync(silent, _credentials, TimeSpan.FromMilliseconds(50));
+        EtcdEndpointHealth row = await TimeOutAsync(silent);
 
         Assert.Equal("context deadline exceeded (connecting to 10.0.0.6:2379)", row.Error);
     }
 
+    [Integration]
     [Fact]
     public async Task A_server_that_closes_after_the_handshake_without_a_word_may_have_refused_the_client_certificate()
     {
         await using TestListener refusing = Tls(acceptClient: false, (_, _) => Task.CompletedTask);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(refusing), _credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(refusing), _credentials).Guarded();
 
         Assert.Equal("server closed the connection after the TLS handshake; it may have refused the client certificate", row.Error);
     }
 
+    [Integration]
     [Fact]
     public async Task A_server_without_http2_is_not_an_etcd()
     {
         await using TestListener http1 = Tls(acceptClient: true, (_, _) => Task.CompletedTask, alpn: false);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(http1), _credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(http1), _credentials).Guarded();
 
         Assert.Equal("server does not offer HTTP/2, so it is not an etcd client port", row.Error);
     }
 
+    [Integration]
     [Fact]
     public async Task A_common_name_does_not_stand_in_for_an_alternative_name()
     {
         await using TestListener nameless = Tls(acceptClient: true, (_, _) => Task.CompletedTask, hosts: null);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(nameless, "localhost"), _credentials);
+        EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(nameless, "localhost"), _credentials).Guarded();
 
         Assert.Equal("server certificate is not valid for localhost (it names no host)", row.Error);
     }
@@ -211,6 +208,22 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     private static EtcdEndpoint Endpoint(TestListener listener, string host = "127.0.0.1") =>
         new(new Uri($"https://{host}:{listener.Address.Port}"), listener.DialAsync);
+
+    private async Task StaySilentAsync(Stream stream, CancellationToken stop)
+    {
+        await stream.ReadExactlyAsync(new byte[1], stop);
+        _isWaiting.TrySetResult();
+        await stream.CopyToAsync(Stream.Null, stop);
+    }
+
+    private async Task<EtcdEndpointHealth> TimeOutAsync(EtcdEndpoint endpoint)
+    {
+        Task<EtcdEndpointHealth> check = _client.CheckAsync(endpoint, _credentials, HangGuard.Never);
+        await _isWaiting.Task.Guarded();
+        Assert.False(check.IsCompleted);
+        _clock.Advance(HangGuard.Never);
+        return await check.Guarded();
+    }
 
     private TestListener Tls(
         bool acceptClient, Func<SslStream, CancellationToken, Task> serve, bool alpn = true) =>

@@ -14,16 +14,15 @@ internal sealed class GoHandshake : IDisposable
     /// <summary>The first line of either that tells success or a refusal: no time-out is taken for one.</summary>
     public static async Task<string> VerdictAsync(string address, string authority, string certificate, string key, string folder)
     {
+        Tier.RequireIntegration();
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It needs all of 127.0.0.0/8, which only Linux has.");
         Assert.SkipWhen(TestEtcdCluster.EtcdPath is null || TestEtcdCluster.EtcdctlPath is null, "No etcd with an etcdctl found.");
         const string Refused = "x509: ";
         string url = $"https://{address}:2379";
         Directory.CreateDirectory(folder);
         using var both = new GoHandshake();
-
-        // Hosts of other tests take what is called etcd for theirs.
         both.Start(
-            File.CreateSymbolicLink(Path.Join(folder, "server"), TestEtcdCluster.EtcdPath!).FullName,
+            TestEtcdCluster.EtcdPath!,
             $"--data-dir={folder}/data", $"--listen-client-urls={url}", $"--advertise-client-urls={url}",
             $"--listen-peer-urls=http://{address}:2380", "--heartbeat-interval=10", "--election-timeout=50", "--unsafe-no-fsync",
             "--enable-grpc-gateway=false", "--logger=zap",
@@ -59,7 +58,8 @@ internal sealed class GoHandshake : IDisposable
 
     private async Task<string> FirstLineAsync(params string[] words)
     {
-        for (var waited = Stopwatch.StartNew(); waited.Elapsed < TimeSpan.FromMinutes(1); await Task.Delay(20))
+        using var limit = new CancellationTokenSource(HangGuard.Limit);
+        for (; !limit.IsCancellationRequested; await Task.Delay(20))
         {
             if (_lines.FirstOrDefault(line => words.Any(line.Contains)) is { } found)
             {

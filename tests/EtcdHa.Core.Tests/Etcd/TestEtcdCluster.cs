@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using EtcdHa.Core.Etcd;
+using EtcdHa.Core.Tests.Hosts;
 
 namespace EtcdHa.Core.Tests.Etcd;
 
@@ -11,15 +12,16 @@ namespace EtcdHa.Core.Tests.Etcd;
 internal sealed class TestEtcdCluster : IAsyncDisposable
 {
     private const int ClientPort = 2379;
-    private static readonly TimeSpan LongestLife = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan LongestLife = TimeSpan.FromMinutes(15);
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("etcdha-test-");
     private readonly List<Process> _processes = [];
     private readonly string _caPath;
-    private string _program = EtcdPath!;
+    private readonly TestHost? _host;
 
-    private TestEtcdCluster(TestCa ca, int size)
+    private TestEtcdCluster(TestCa ca, int size, TestHost? host)
     {
+        _host = host;
         Ca = ca;
         string net = $"127.{RandomNumberGenerator.GetInt32(16, 250)}.{RandomNumberGenerator.GetInt32(0, 250)}";
         Addresses = [.. Enumerable.Range(2, size).Select(i => $"{net}.{i}")];
@@ -45,21 +47,15 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
 
     public static string? EtcdctlPath { get; } = Find("etcdctl", Path.Join(Path.GetDirectoryName(EtcdPath), "etcdctl"));
 
-    /// <summary>Starts the members and waits until each says it is healthy; with an expired server certificate or a stray member, which founds a cluster of its own, it does not wait. A learner joins the others afterwards.</summary>
+    /// <summary>Starts the members and waits until each says it is healthy; with an expired server certificate or a stray member, which founds a cluster of its own, it does not wait. A learner joins the others afterwards. Only the host that is given sees the processes.</summary>
     public static async Task<TestEtcdCluster> StartAsync(
         TestCa ca, int size = 3, long? quotaBytes = null, DateTimeOffset? serverNotAfter = null, int? strayMember = null, int? learner = null,
-        bool isForHosts = false)
+        TestHost? host = null)
     {
+        Tier.RequireIntegration();
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The test cluster needs all of 127.0.0.0/8, which only Linux has.");
         Assert.SkipWhen(EtcdPath is null, "No etcd found: put it on PATH or name it in ETCDHA_TEST_ETCD.");
-        var cluster = new TestEtcdCluster(ca, size);
-        if (!isForHosts)
-        {
-            // Hosts of other tests, which run at the same time, take what is called etcd for theirs.
-            cluster._program = cluster.PathOf("server");
-            File.CreateSymbolicLink(cluster._program, EtcdPath!);
-        }
-
+        var cluster = new TestEtcdCluster(ca, size, host);
         try
         {
             int[] founders = [.. Enumerable.Range(0, size).Where(i => i != learner)];
@@ -90,20 +86,20 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     }
 
     public async Task<EtcdEndpointHealth[]> CheckAllAsync(EtcdClientCredentials credentials, TimeSpan? timeout = null) =>
-        await Task.WhenAll(Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout)));
+        await Task.WhenAll(Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout ?? HangGuard.Limit)));
 
-    /// <summary>Checks until the rows are as wanted, for half a minute at most.</summary>
+    /// <summary>Checks until the rows are as wanted.</summary>
     public async Task WaitAsync(Func<EtcdEndpointHealth[], bool> wanted)
     {
         using EtcdClientCredentials credentials = Ca.Client();
-        var watch = Stopwatch.StartNew();
+        using var limit = new CancellationTokenSource(HangGuard.Limit);
         EtcdEndpointHealth[] rows;
         do
         {
             await Task.Delay(100);
-            rows = await CheckAllAsync(credentials, TimeSpan.FromSeconds(2));
+            rows = await CheckAllAsync(credentials, TimeSpan.FromSeconds(5));
         }
-        while (!wanted(rows) && watch.Elapsed < TimeSpan.FromSeconds(30));
+        while (!wanted(rows) && !limit.IsCancellationRequested);
         Assert.True(wanted(rows), string.Join('\n', rows.Select(EtcdHealthText.Simple)) + "\n" + Log());
     }
 
@@ -168,9 +164,10 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         string peers = $"https://{address}:2380";
         string log = Path.Join(_directory.FullName, $"infra{i}.log");
         // A shell that becomes etcd, beside a watchdog that outlives a crashed test run.
-        string[] arguments =
+        string[] command =
         [
-            "-c", $"sleep {LongestLife.TotalSeconds:0} && kill -KILL $$ & exec \"$@\" >'{log}' 2>&1", "sh", _program,
+            .. _host?.Namespaces.EnterPidNamespace ?? [],
+            "/bin/sh", "-c", $"sleep {LongestLife.TotalSeconds:0} && kill -KILL $$ & exec \"$@\" >'{log}' 2>&1", "sh", EtcdPath!,
             $"--name=infra{i}", $"--data-dir={DataDirectory(i)}",
             $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
             $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}",
@@ -179,10 +176,10 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
             $"--cert-file={Write($"server{i}.crt", server.certificate)}", $"--key-file={Write($"server{i}.key", server.key)}",
             "--peer-client-cert-auth=true", $"--peer-trusted-ca-file={_caPath}",
             $"--peer-cert-file={Write($"peer{i}.crt", peer.certificate)}", $"--peer-key-file={Write($"peer{i}.key", peer.key)}",
-            "--logger=zap", "--log-outputs=stderr",
+            "--logger=zap", "--log-outputs=stderr", "--unsafe-no-fsync",
             .. quotaBytes is null ? Array.Empty<string>() : [$"--quota-backend-bytes={quotaBytes}"],
         ];
-        _processes.Add(Process.Start("/bin/sh", arguments));
+        _processes.Add(Process.Start(command[0], command[1..]));
     }
 
     private string Write(string name, string text)

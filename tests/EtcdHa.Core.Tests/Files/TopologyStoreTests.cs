@@ -78,6 +78,7 @@ public sealed class TopologyStoreTests : IDisposable
         Assert.Equal(TopologyFile.Write(Samples.Page()), File.ReadAllText(File1));
     }
 
+    [Integration]
     [Fact]
     public void A_file_that_a_link_leads_to_is_replaced_and_the_link_stays()
     {
@@ -134,6 +135,7 @@ public sealed class TopologyStoreTests : IDisposable
         Assert.Equal(page.ImageTag, TopologyStore.Load(File1).ImageTag);
     }
 
+    [Integration]
     [Fact]
     public void Relative_paths_in_a_file_are_relative_to_it()
     {

@@ -69,13 +69,22 @@ public sealed class TopologyUpdateTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Soak]
+    [Theory]
+    [InlineData(Block, "\n")]
+    [InlineData(Block, "\r\n")]
+    [InlineData(Flow, "\r\n")]
+    public void Every_pair_of_changes_keeps_the_layout(string text, string newline)
+        => W2_Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(text, newline);
+
     [Theory]
     [InlineData(Block, "\n")]
     [InlineData(Block, "\r\n")]
     [InlineData(Flow, "\r\n")]
     public void W2_Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(string text, string newline)
     {
-        foreach (Func<EtcdTopology, EtcdTopology> change in Changes.SelectMany(_ => Changes, (a, b) => (Func<EtcdTopology, EtcdTopology>)(t => b(a(t)))))
+        IEnumerable<Func<EtcdTopology, EtcdTopology>> pairs = Changes.SelectMany(_ => Changes, (a, b) => (Func<EtcdTopology, EtcdTopology>)(t => b(a(t))));
+        foreach (Func<EtcdTopology, EtcdTopology> change in Tier.Sample(pairs, 11))
         {
             File.WriteAllText(Path, text.ReplaceLineEndings(newline));
             string desired = TopologyFile.Write(change(TopologyStore.Load(Path)));

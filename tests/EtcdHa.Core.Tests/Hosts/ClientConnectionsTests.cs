@@ -25,6 +25,7 @@ public sealed class ClientConnectionsTests
     }
 
     // By the kernel's real tables.
+    [Integration]
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]

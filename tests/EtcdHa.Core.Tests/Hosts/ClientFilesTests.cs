@@ -8,6 +8,7 @@ using EtcdHa.Core.Tests.Pki;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>An API server's client files really copied by a control plane host's shell.</summary>
+[Integration]
 public sealed class ClientFilesTests
 {
     private const string Pki = "/etc/kubernetes/pki";

@@ -5,6 +5,7 @@ using EtcdHa.Core.Tests.StaticPods;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>What a control plane's host tells of the etcd it uses, asked of a real shell.</summary>
+[Integration]
 public sealed class ControlPlaneLookTests
 {
     [Fact]

@@ -30,13 +30,17 @@ public sealed class DroppedConnectionTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    [Soak]
+    [Fact]
+    public Task A_placement_survives_a_drop_at_every_cut() => Fault03_a_placement_that_drops_anywhere_in_its_input_is_done_again_over_a_new_connection();
 
+    [Integration]
     [Fact]
     public async Task Fault03_a_placement_that_drops_anywhere_in_its_input_is_done_again_over_a_new_connection()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
-        foreach (int cut in ProtocolCuts.Of(sent))
+        foreach (int cut in Tier.Sample(ProtocolCuts.Of(sent), 7))
         {
             Restore(host);
             FaultySshConnector connector = new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakInputAt = cut } : null };
@@ -50,6 +54,7 @@ public sealed class DroppedConnectionTests
         }
     }
 
+    [Integration]
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
@@ -72,6 +77,7 @@ public sealed class DroppedConnectionTests
         }
     }
 
+    [Integration]
     [Theory]
     [InlineData(0)]
     [InlineData(20)]
@@ -90,6 +96,7 @@ public sealed class DroppedConnectionTests
         RequireNew(host, $"cut at {cut}");
     }
 
+    [Integration]
     [Fact]
     public async Task Fault03_a_connection_that_drops_in_every_attempt_ends_in_the_typed_error_with_the_old_files_whole()
     {
@@ -115,6 +122,7 @@ public sealed class DroppedConnectionTests
         RequireNew(host, "rerun");
     }
 
+    [Integration]
     [Fact]
     public async Task Fault03_a_look_is_done_again_and_a_script_that_may_have_changed_something_is_not()
     {
@@ -207,6 +215,7 @@ public sealed class DroppedConnectionTests
         Assert.Equal(1, connector.Connections);
     }
 
+    [Integration]
     [Fact]
     public async Task Fault04_a_disk_that_fills_up_at_any_file_is_told_so_and_leaves_the_old_files_and_no_stage()
     {

@@ -11,6 +11,7 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>Runs alone: other tests of this process open ports.</summary>
+[Integration]
 [CollectionDefinition(nameof(HealthThroughSshTests), DisableParallelization = true)]
 [Collection(nameof(HealthThroughSshTests))]
 public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<SshdFixture>, IDisposable

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -8,6 +7,7 @@ using EtcdHa.Core.Tests.Etcd;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>Which API server is a host's own, and when it is ready.</summary>
+[Integration]
 public sealed class HostApiServerTests
 {
     [Theory]
@@ -41,23 +41,15 @@ public sealed class HostApiServerTests
     public async Task A_tenants_in_a_pod_is_not_the_hosts_own()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Install("kube-apiserver", "echo runs; read -r end");
+        host.Install("kube-apiserver", "read -r end");
         string program = Path.Combine(host.Shell.Bin, "kube-apiserver");
-        using Process own = await StartAsync(program, "--etcd-servers=https://10.0.0.6:2379");
-        using Process tenant = await StartAsync("unshare", "-n", program, "--etcd-servers=https://tenant:2379");
+        using HostProcess own = host.Start(program, "--etcd-servers=https://10.0.0.6:2379");
+        using HostProcess tenant = host.Start("unshare", "-n", program, "--etcd-servers=https://tenant:2379");
+        await HangGuard.UntilAsync(() => tenant.Name == own.Name);
 
         HostApiServer found = await host.Session.AskAsync(HostApiServer.Query, TestContext.Current.CancellationToken);
-        own.StandardInput.Close();
-        tenant.StandardInput.Close();
 
         Assert.Contains(found.Processes, p => p.Id == own.Id && p.Servers.SequenceEqual(["https://10.0.0.6:2379"]));
         Assert.DoesNotContain(found.Processes, p => p.Id == tenant.Id);
-    }
-
-    private static async Task<Process> StartAsync(string program, params string[] arguments)
-    {
-        Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        Assert.Equal("runs", await process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
-        return process;
     }
 }

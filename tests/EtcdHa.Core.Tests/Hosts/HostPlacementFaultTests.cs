@@ -5,6 +5,7 @@ using EtcdHa.Core.Tests.Remote;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>Placement under faults: at every final path there is the old or the new file, whole, and no staging directory.</summary>
+[Integration]
 public sealed class HostPlacementFaultTests
 {
     private static readonly FileStep Certificate = Step("/etc/kubernetes/pki/server.crt", "new certificate\n", 0x1A4);

@@ -5,6 +5,7 @@ using EtcdHa.Core.Planning;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>Directories and files really placed by /bin/sh.</summary>
+[Integration]
 public sealed class HostPlacementTests
 {
     private const int Private = 0x180;

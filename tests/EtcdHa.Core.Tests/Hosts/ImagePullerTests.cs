@@ -6,6 +6,7 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>The real scripts with programs that note their arguments and keep one image.</summary>
+[Integration]
 public sealed class ImagePullerTests : IDisposable
 {
     private const string Image = "registry.k8s.io/etcd:3.6.8-0";

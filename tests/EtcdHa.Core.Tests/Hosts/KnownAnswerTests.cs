@@ -4,6 +4,7 @@ using EtcdHa.Core.Planning;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>What a host has just told is not asked again.</summary>
+[Integration]
 public sealed class KnownAnswerTests
 {
     [Fact]

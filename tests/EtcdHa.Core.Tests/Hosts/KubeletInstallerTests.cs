@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Kubelet;
@@ -8,21 +7,17 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>The kubelet's configuration really placed, with systemctl and journalctl that answer as told.</summary>
-[Collection(KubeletPort.Users)]
-public sealed class KubeletInstallerTests : IDisposable
+[Integration]
+public sealed class KubeletInstallerTests
 {
     private const string Argument = "--config=" + KubeletOptions.DefaultConfigPath;
-
-    private readonly KubeletPort _port = new();
-
-    public void Dispose() => _port.Dispose();
 
     [Fact]
     public async Task A_kubelet_that_runs_and_never_opens_its_health_port_is_not_up()
     {
-        _port.Close();
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet(Argument);
+        host.KubeletPort(isOpen: false);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(active: "activating", sub: "auto-restart", onRestart: Becomes("active", "running", kubelet.Id));
         host.Journal("E1127 05:19:51.750000    1234 kubelet.go:1] \"Failed to reach the runtime\"\n", "");
 
@@ -39,7 +34,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_kubelet_is_configured_enabled_and_restarted_and_a_second_run_touches_nothing(string shell)
     {
         await using TestHost host = await WithKubeletAsync(shell);
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(active: "activating", sub: "auto-restart", file: "disabled", onRestart: Becomes("active", "running", kubelet.Id));
 
         EtcdKubeletService first = await InstallAsync(host);
@@ -65,7 +60,7 @@ public sealed class KubeletInstallerTests : IDisposable
         host.Write(KubeletOptions.DefaultConfigPath, KubeletFiles.Configuration(new KubeletOptions(), new KubeletSettings()));
         host.Write(KubeletOptions.DefaultDropInPath, KubeletFiles.DropIn(new KubeletOptions(), new KubeletSettings()));
         Directory.CreateDirectory(host[EtcdTopology.DefaultManifestDirectory]);
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);
 
         Assert.Equal(EtcdChange.Unchanged, (await InstallAsync(host)).Status);
@@ -80,7 +75,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_kubelet_that_ignores_the_drop_in_is_told_so(string argument)
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet(argument);
+        using HostProcess kubelet = Kubelet(host, argument);
         host.Unit(pid: kubelet.Id);
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
@@ -93,7 +88,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_configuration_path_with_a_space_is_one_argument()
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet("--config=/etc/my kubelet.yaml");
+        using HostProcess kubelet = Kubelet(host, "--config=/etc/my kubelet.yaml");
         host.Unit(pid: kubelet.Id);
 
         EtcdKubeletService service = await InstallAsync(host, new KubeletOptions(ConfigPath: "/etc/my kubelet.yaml"));
@@ -116,7 +111,7 @@ public sealed class KubeletInstallerTests : IDisposable
 
         Assert.Equal("KubeletNotRunning", error.ErrorId);
         Assert.Equal(
-            $"{TestHost.HostName}: the kubelet did not come up within 2 s. Its journal ends: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
+            $"{TestHost.HostName}: the kubelet did not come up within 1 s. Its journal ends: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
             error.Message);
         Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
     }
@@ -127,7 +122,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task An_open_port_does_not_prove_a_kubelet_that_ends_a_moment_later(bool wasOpen, bool etcdProvesIt)
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);
         host.Install("sleep", $"unit={host.Root}/unit; case $1 in 0.0*) /usr/bin/sleep $1 ;; *) {Becomes("failed", "failed", 0)} ;; esac");
         string opens = wasOpen ? "true" : $"/usr/bin/grep -qs ^restart {host.Root}/systemctl.log";
@@ -146,7 +141,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_kubelet_is_not_waited_for_once_its_own_process_tells_that_it_has_started(bool isItsOwn)
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);
         host.Install("sleep", $"echo $1 >> {host.Root}/slept");
         host.Install("journalctl", $"[ $1 {(isItsOwn ? "!=" : "=")} _PID={kubelet.Id} ] || echo '\"Starting Kubelet Plugin Manager\"'");
@@ -220,7 +215,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_unit_that_cannot_be_enabled_is_a_warning()
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(file: "disabled", pid: kubelet.Id);
         host.Install("sed", "case $* in -i*) exit 1 ;; esac; exec /usr/bin/sed \"$@\"");
         List<string> warnings = [];
@@ -247,7 +242,7 @@ public sealed class KubeletInstallerTests : IDisposable
     {
         await using TestHost host = await WithKubeletAsync(version: "v1.22.17");
         string[] arguments = ["--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests", "--cgroup-driver=systemd"];
-        using Process kubelet = Kubelet(arguments);
+        using HostProcess kubelet = Kubelet(host, arguments);
         host.Unit(pid: kubelet.Id);
 
         EtcdKubeletService service = await InstallAsync(host);
@@ -263,11 +258,11 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_change_of_generation_restarts_the_kubelet_and_leaves_the_other_configuration_without_effect()
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process configured = Kubelet(Argument);
+        using HostProcess configured = Kubelet(host, Argument);
         host.Unit(pid: configured.Id);
         await InstallAsync(host);
         string[] arguments = ["--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests", "--cgroup-driver=systemd"];
-        using Process flagged = Kubelet(arguments);
+        using HostProcess flagged = Kubelet(host, arguments);
         host.Unit(pid: configured.Id, onRestart: Becomes("active", "running", flagged.Id));
 
         EtcdKubeletService service = await InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115));
@@ -281,7 +276,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task A_kubelet_that_runs_without_one_of_the_flags_is_told_which()
     {
         await using TestHost host = await WithKubeletAsync();
-        using Process kubelet = Kubelet("--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests");
+        using HostProcess kubelet = Kubelet(host, "--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests");
         host.Unit(pid: kubelet.Id);
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115)));
@@ -296,7 +291,7 @@ public sealed class KubeletInstallerTests : IDisposable
     public async Task B38_The_program_is_the_one_its_unit_starts_or_lies_in_opt(string shell)
     {
         await using TestHost host = await WithKubeletAsync(shell, program: "/opt/bin/kubelet");
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);
         await InstallAsync(host);
         Assert.Contains("\nExecStart=/opt/bin/kubelet --config=", host.Read(KubeletOptions.DefaultDropInPath), StringComparison.Ordinal);
@@ -314,7 +309,7 @@ public sealed class KubeletInstallerTests : IDisposable
     {
         await using TestHost host = await WithKubeletAsync();
         File.Delete(Path.Combine(host.Root, "cgroup/cgroup.controllers"));
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);
         string before = host.Snapshot();
 
@@ -338,7 +333,7 @@ public sealed class KubeletInstallerTests : IDisposable
         host.Write(KubeletOptions.DefaultDropInPath, DropIn, "640");
         host.Write(KubeletOptions.PageConfigPath, "kind: KubeletConfiguration\nfailSwapOn: false\n");
         host.Write(KubeletOptions.DefaultConfigPath, "kind: KubeletConfiguration\ncgroupDriver: cgroupfs\n");
-        using Process kubelet = Kubelet(Argument);
+        using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);
         List<string> warnings = [];
 
@@ -384,12 +379,12 @@ public sealed class KubeletInstallerTests : IDisposable
             ? $"mount -t tmpfs tmpfs /opt && mkdir -p /opt/bin && cp {folder}/kubelet {program}"
             : $"mount -t overlay overlay -o lowerdir={folder}:/usr/bin /usr/bin";
         host.Around($"{KubeletLookTests.OwnFolders} && {place}");
+        host.KubeletPort(isOpen: true);
         return host;
     }
 
-    // A process of this name and these arguments; it ends with its standard input.
-    private static Process Kubelet(params string[] arguments)
-        => Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "read -r line; :", "kubelet", .. arguments]) { RedirectStandardInput = true })!;
+    // A process with a kubelet's arguments.
+    private static HostProcess Kubelet(TestHost host, params string[] arguments) => host.Start(["/bin/sh", "-c", "read -r line; :", "kubelet", .. arguments]);
 
     // The process was there before the test began, however long that took; a kubelet that was restarted is younger than its files.
     private static void MakeOlder(TestHost host, params string[] files)
@@ -400,5 +395,5 @@ public sealed class KubeletInstallerTests : IDisposable
 
     private static Task<EtcdKubeletService> InstallAsync(TestHost host, KubeletOptions? options = null, OperationLog? log = null) => KubeletInstaller.InstallAsync(
         host.Session, TestHost.Site(Samples.Page()), options ?? new KubeletOptions(),
-        new StepTools(log ?? OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(2) }, TestContext.Current.CancellationToken);
+        new StepTools(log ?? OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1) }, TestContext.Current.CancellationToken);
 }

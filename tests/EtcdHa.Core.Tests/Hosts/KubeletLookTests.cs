@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Kubelet;
@@ -6,6 +5,7 @@ using EtcdHa.Core.Kubelet;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>The real script on a host whose sockets, programs and configuration files are the test's.</summary>
+[Integration]
 public sealed class KubeletLookTests : IDisposable
 {
     private readonly List<Socket> _sockets = [];
@@ -103,19 +103,12 @@ public sealed class KubeletLookTests : IDisposable
     public async Task The_file_a_running_containerd_was_started_with_is_the_one_that_counts(params string[] arguments)
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
-        using Process running = Process.Start("/bin/sh", ["-c", "sleep 60 & wait", "containerd", .. arguments]);
-        try
-        {
-            host.Unit(pid: running.Id);
-            host.Write("/etc/own.toml", "[plugins.cri]\nsandbox_image = 'r.example/pause:1'\n");
-            Assert.Equal("r.example/pause:1", Assert.Single(await LookAsync(host)).SandboxImage);
-            host.Install("containerd", "[ \"$*\" = '--config /etc/own.toml config dump' ] && echo 'plugins.cri.sandbox_image = \"dumped\"'");
-            Assert.Equal("dumped", Assert.Single(await LookAsync(host)).SandboxImage);
-        }
-        finally
-        {
-            running.Kill(entireProcessTree: true);
-        }
+        using HostProcess running = host.Start(["/bin/sh", "-c", "read -r line; :", "containerd", .. arguments]);
+        host.Unit(pid: running.Id);
+        host.Write("/etc/own.toml", "[plugins.cri]\nsandbox_image = 'r.example/pause:1'\n");
+        Assert.Equal("r.example/pause:1", Assert.Single(await LookAsync(host)).SandboxImage);
+        host.Install("containerd", "[ \"$*\" = '--config /etc/own.toml config dump' ] && echo 'plugins.cri.sandbox_image = \"dumped\"'");
+        Assert.Equal("dumped", Assert.Single(await LookAsync(host)).SandboxImage);
     }
 
     [Theory]
@@ -181,16 +174,9 @@ public sealed class KubeletLookTests : IDisposable
         await using TestHost host = await HostAsync("/usr/bin/dash", "docker.sock", "cri-dockerd.sock");
         host.Install("cri-dockerd", "[ \"$1\" = --help ] && echo '      --pod-infra-container-image string   The image (default \"its/default\")'");
         Assert.Equal(["its/default", null], (await LookAsync(host)).Select(r => r.SandboxImage));
-        using Process running = Process.Start("/bin/sh", ["-c", "sleep 60 & wait", "x", "--pod-infra-container-image=r.example/pause:1"]);
+        using HostProcess running = host.Start("/bin/sh", "-c", "read -r line; :", "x", "--pod-infra-container-image=r.example/pause:1");
         host.Unit(pid: running.Id);
-        try
-        {
-            Assert.Equal(["r.example/pause:1", "r.example/pause:1"], (await LookAsync(host)).Select(r => r.SandboxImage));
-        }
-        finally
-        {
-            running.Kill(entireProcessTree: true);
-        }
+        Assert.Equal(["r.example/pause:1", "r.example/pause:1"], (await LookAsync(host)).Select(r => r.SandboxImage));
     }
 
     [Theory]

@@ -8,6 +8,7 @@ using EtcdHa.Core.Tests.Pki;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>A member's files really copied and really checked by the host's shell and openssl.</summary>
+[Integration]
 public sealed class MemberFilesTests
 {
     private const string Pki = "/etc/kubernetes/pki/";

@@ -5,6 +5,7 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>The texts of a look are shown and saved in plans.</summary>
+[Integration]
 public sealed class MemberLookTests
 {
     private const string Secret = "-----BEGIN EC PRIVATE KEY-----";

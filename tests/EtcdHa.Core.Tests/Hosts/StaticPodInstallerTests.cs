@@ -8,6 +8,7 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>The manifest really placed.</summary>
+[Integration]
 public sealed class StaticPodInstallerTests
 {
     private readonly List<string> _warnings = [];

@@ -11,8 +11,8 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Hosts;
 
 /// <summary>
-/// A host made of this machine's own shell and coreutils: <c>sudo</c> leads into a mount namespace in which <c>/etc</c>,
-/// <c>/run</c> and <c>/var/lib</c> are folders of the test, and systemctl, journalctl and whatever else a test installs are scripts. So the real
+/// A host made of this machine's own shell and coreutils. It has its own processes, its <c>/etc</c>, <c>/run</c> and <c>/var/lib</c> are
+/// folders of the test, and sudo, systemctl, journalctl and whatever else a test installs are scripts. So the real
 /// scripts run with the real paths and change nothing of this machine. Needs root; the test is skipped without.
 /// </summary>
 internal sealed class TestHost : IAsyncDisposable
@@ -21,7 +21,7 @@ internal sealed class TestHost : IAsyncDisposable
 
     public static readonly ResolvedSshTarget Target = new("10.0.0.6", 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5));
 
-    private static readonly Lazy<bool> CanUnshare = new(() => Environment.IsPrivilegedProcess && Run("unshare", "-m", "true") == 0);
+    private static readonly Lazy<bool> CanUnshare = new(() => Environment.IsPrivilegedProcess && Run("unshare", "--pid", "--fork", "--mount-proc", "true") == 0);
 
     private readonly LocalShellTransport _shell;
     private readonly RecordingTransport _transport;
@@ -54,6 +54,8 @@ internal sealed class TestHost : IAsyncDisposable
     /// <summary>What really runs the commands.</summary>
     public LocalShellTransport Shell => _shell;
 
+    public HostNamespaces Namespaces { get; private set; } = null!;
+
     public HostSession Session { get; private set; } = null!;
 
     /// <summary>Connects to this host again, whatever the target.</summary>
@@ -74,9 +76,13 @@ internal sealed class TestHost : IAsyncDisposable
 
     public static async Task<TestHost> CreateAsync(string shell = "/usr/bin/dash")
     {
-        Assert.SkipUnless(CanUnshare.Value, "needs root and mount namespaces");
+        Tier.RequireIntegration();
+        Assert.SkipUnless(CanUnshare.Value, "needs root, and PID and mount namespaces");
         Assert.SkipUnless(File.Exists(shell), shell + " is not installed");
         var host = new TestHost(shell);
+        host.Namespaces = await HostNamespaces.CreateAsync(
+            $"cd {host.Root} && mount --bind etc /etc && mount --bind var-lib /var/lib && mount --bind cgroup /sys/fs/cgroup && mount --bind run /run");
+        host._shell.Launcher = [.. host.Namespaces.Enter, "/usr/bin/env", "-C", host._shell.Home];
         host.Session = await host.OpenAsync("20261126T104227Z-00000001");
         return host;
     }
@@ -120,14 +126,23 @@ internal sealed class TestHost : IAsyncDisposable
         File.WriteAllText(Path.Combine(Root, "after"), after + "\n");
     }
 
-    /// <summary>From now on the host sees of all etcds of this machine only these, as a real one sees only its own.</summary>
-    public void ShowEtcds(IEnumerable<int> own) => File.WriteAllText(Path.Combine(Root, "hidden"), $$"""
-        for process in /proc/[0-9]*; do
-            { read -r comm < "$process/comm"; } 2>/dev/null || continue
-            case "$comm  {{string.Concat(own.Select(id => $"/proc/{id} "))}}" in "etcd "*" $process "*) ;; "etcd "*) mount -t tmpfs none "$process" ;; esac
-        done
+    /// <summary>Starts a process on the host. The host does not see processes that a test starts in any other way.</summary>
+    public HostProcess Start(params string[] command) => new(Namespaces, command);
 
-        """);
+    /// <summary>Starts a process that holds a lock on a file, as etcd does on its database.</summary>
+    public async Task<HostProcess> LockAsync(string path)
+    {
+        HostProcess holder = Start("/bin/sh", "-c", "exec 9<\"$0\" && flock 9 && exec cat", path);
+        await HangGuard.UntilAsync(() => holder.Name == "cat");
+        return holder;
+    }
+
+    /// <summary>Sets whether the host finds the kubelet's healthz port open. All hosts share this machine's network, so no port is opened.</summary>
+    public void KubeletPort(bool isOpen)
+    {
+        File.WriteAllText(Path.Combine(Root, "tcp"), isOpen ? "   0: 0100007F:2808 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1\n" : "");
+        Install("grep", $"case $* in *:2808*/proc/net/tcp) set -- \"$1\" \"$2\" {Root}/tcp ;; esac; exec /usr/bin/grep \"$@\"");
+    }
 
     /// <summary>What systemctl says of the kubelet, and what a restart does to the file that says it.</summary>
     public void Unit(string load = "loaded", string active = "active", string sub = "running", string file = "enabled", int pid = 0, string onRestart = "")
@@ -146,9 +161,7 @@ internal sealed class TestHost : IAsyncDisposable
     public void Write(string path, string content, string mode = "644", string owner = "0:0")
     {
         Directory.CreateDirectory(Path.GetDirectoryName(this[path])!);
-        File.WriteAllText(this[path], content);
-        Run("chown", owner, this[path]);
-        Run("chmod", mode, this[path]);
+        LocalShellTransport.WriteFile(this[path], content, "-m" + mode, "-o" + owner.Split(':')[0], "-g" + owner.Split(':')[1]);
     }
 
     public string Read(string path) => File.ReadAllText(this[path]);
@@ -184,12 +197,14 @@ internal sealed class TestHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Session.DisposeAsync();
+        await Namespaces.DisposeAsync();
         Run("chattr", "-R", "-f", "-i", Root);
         await _shell.DisposeAsync();
     }
 
     public static int Run(string program, params string[] arguments)
     {
+        Tier.RequireIntegration();
         using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
         process.StandardError.ReadToEnd();
         process.WaitForExit();
@@ -199,7 +214,6 @@ internal sealed class TestHost : IAsyncDisposable
     private void InstallSudo()
     {
         Around("");
-        File.WriteAllText(Path.Combine(Root, "hidden"), "");
         File.WriteAllText(Path.Combine(Root, "cgroup", "cgroup.controllers"), "cpu memory\n");
         // .NET ignores SIGPIPE and its children inherit that; sshd's do not.
         Install("sudo", $$"""
@@ -207,7 +221,7 @@ internal sealed class TestHost : IAsyncDisposable
             shift
             SUDO_USER=${TEST_USER-ubuntu}; export SUDO_USER
             exec env --default-signal=PIPE unshare -m /usr/bin/dash -c '
-                mount --bind {{Root}}/etc /etc && mount --bind {{Root}}/var-lib /var/lib && mount --bind {{Root}}/cgroup /sys/fs/cgroup && mount --bind {{Root}}/run /run && . {{Root}}/hidden && . {{Root}}/before || exit 99
+                . {{Root}}/before || exit 99
                 "$@"; code=$?
                 . {{Root}}/after
                 exit $code' sh "$@"

@@ -12,7 +12,7 @@ using YamlDotNet.RepresentationModel;
 namespace EtcdHa.Core.Tests.Kubeadm;
 
 /// <summary>What must hold for every topology, in every Kubernetes version and every API version its kubeadm reads.</summary>
-public sealed class AnyTopologyTests
+public class AnyTopologyTests
 {
     public static TheoryData<string, string> Versions => AnyTopology.Versions;
 
@@ -171,3 +171,7 @@ internal static class YamlNodes
 {
     public static YamlSequenceNode AsSequence(this YamlNode node) => (YamlSequenceNode)node;
 }
+
+/// <summary>The same tests with all their cases.</summary>
+[Soak]
+public sealed class AnyTopologySoakTests : AnyTopologyTests;

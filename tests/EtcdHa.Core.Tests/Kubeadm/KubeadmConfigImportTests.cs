@@ -74,7 +74,16 @@ public sealed class KubeadmConfigImportTests
 
         Assert.Equal(written, again.Members.Select(m => KubeadmConfigWriter.Write(again, m)));
         Assert.Equal(TopologyFile.Write(valid), TopologyFile.Write(again));
-    }).QuickCheckThrowOnFailure();
+    }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(100)));
+
+    [Soak]
+    [Theory]
+    [InlineData("v1.14.10", "v1beta1")]
+    [InlineData("v1.20.2", "v1beta2")]
+    [InlineData("v1.30.14", "v1beta3")]
+    [InlineData("v1.36.3", "v1beta3")]
+    [InlineData("v1.36.3", "v1beta4")]
+    public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
 
     [Theory]
     [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen on https://10.0.0.6:2380 only")]

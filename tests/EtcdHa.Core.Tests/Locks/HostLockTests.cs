@@ -9,12 +9,14 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Locks;
 
 /// <summary>The lock and the journal of a host, by the real scripts.</summary>
+[Integration]
 public sealed class HostLockTests
 {
     private const string First = "20261126T100000Z-aaaaaaaa";
     private const string Second = "20261126T100001Z-bbbbbbbb";
     private const string Lock = "/run/etcdha/lock";
     private const string Journal = "/var/lib/etcdha/run";
+    private const string UntilWoken = "until [ -e /etc/wake ]; do sleep 0.2; done";
 
     private static readonly LockTimes Short = new(TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(1));
 
@@ -189,8 +191,9 @@ public sealed class HostLockTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First, Short);
-        Task<RemoteOutput> step = first.ChangeAsync("sleep", "for i in $(seq 250); do [ ! -e /etc/wake ] || break; sleep 0.1; done; echo slept > /etc/slept", TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
-        await Task.Delay(2500, TestContext.Current.CancellationToken);
+        Task<RemoteOutput> step = first.ChangeAsync("sleep", $": > /etc/started; {UntilWoken}; echo slept > /etc/slept", HangGuard.Never, TestContext.Current.CancellationToken);
+        await HangGuard.UntilAsync(() => File.Exists(host["/etc/started"]));
+        await Task.Delay(2100, TestContext.Current.CancellationToken);
         await using HostSession second = await host.OpenAsync(Second, log: Log);
 
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(second, "/etc/b", "2"));
@@ -219,7 +222,7 @@ public sealed class HostLockTests
     }
 
     [Theory]
-    [InlineData("for i in $(seq 100); do [ ! -e /etc/wake ] || break; sleep 0.5; done", First)]
+    [InlineData(UntilWoken, First)]
     [InlineData($"sleep 5; sed -i s/{First}/{Second}/ {Lock}", Second)]
     public async Task A_lock_is_not_broken_under_a_step_that_goes_on_nor_when_another_run_has_got_it_meanwhile(string step, string holder)
     {
@@ -262,7 +265,8 @@ public sealed class HostLockTests
         {
             await held.AcquireAsync(TestContext.Current.CancellationToken);
             isWrong = true;
-            await Task.Delay(1000, TestContext.Current.CancellationToken);
+            await HangGuard.UntilAsync(() => refused > 0);
+            await Task.Delay(300, TestContext.Current.CancellationToken);
         }
 
         Assert.Equal(1, refused);
@@ -310,8 +314,7 @@ public sealed class HostLockTests
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession first = await host.OpenAsync(First))
         {
-            using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first.ChangeAsync("wait", "sleep 20", TimeSpan.FromSeconds(30), stop.Token));
+            await CancelStepAsync(host, first);
         }
 
         Assert.False(File.Exists(host[Lock]));
@@ -328,17 +331,11 @@ public sealed class HostLockTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First);
-        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(1));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first.ChangeAsync("wait", "sleep 20", TimeSpan.FromSeconds(30), stop.Token));
+        await CancelStepAsync(host, first);
 
         // Not disposed yet.
-        for (int i = 0; i < 100 && File.Exists(host[Lock]); i++)
-        {
-            await Task.Delay(100, TestContext.Current.CancellationToken);
-        }
-
-        Assert.False(File.Exists(host[Lock]));
+        await HangGuard.UntilAsync(() => !File.Exists(host[Lock]));
     }
 
     [Fact]
@@ -453,7 +450,7 @@ public sealed class HostLockTests
     private static async Task<EtcdRunJournal?> BreakDuringAsync(TestHost host, HostSession holder, string script)
     {
         await using HostSession session = await host.OpenAsync(null);
-        Task<RemoteOutput> step = holder.ChangeAsync("wait", script, TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+        Task<RemoteOutput> step = holder.ChangeAsync("wait", script, HangGuard.Limit, TestContext.Current.CancellationToken);
         while (!step.IsCompleted && !File.Exists(host[Lock]))
         {
             await Task.Delay(20, TestContext.Current.CancellationToken);
@@ -470,16 +467,26 @@ public sealed class HostLockTests
         }
     }
 
+    private static async Task CancelStepAsync(TestHost host, HostSession session)
+    {
+        using var stop = new CancellationTokenSource();
+        Task step = session.ChangeAsync("wait", ": > /etc/started; sleep 600", HangGuard.Never, stop.Token);
+        await HangGuard.UntilAsync(() => File.Exists(host["/etc/started"]));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => step.Guarded());
+    }
+
     private static async Task EventuallyAsync(Func<Task> attempt)
     {
-        for (int i = 0; ; i++)
+        using var limit = new CancellationTokenSource(HangGuard.Limit);
+        while (true)
         {
             try
             {
                 await attempt();
                 return;
             }
-            catch (EtcdLockException e) when (e.ErrorId == "HostLocked" && i < 50)
+            catch (EtcdLockException e) when (e.ErrorId == "HostLocked" && !limit.IsCancellationRequested)
             {
                 await Task.Delay(200, TestContext.Current.CancellationToken);
             }

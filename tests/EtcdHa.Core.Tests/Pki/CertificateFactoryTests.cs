@@ -63,13 +63,17 @@ public class CertificateFactoryTests
         Assert.Equal(2056, validity.ReadGeneralizedTime().Year);
     }
 
+    // One key of this size can take ten seconds to generate.
+    [Soak]
+    [Fact]
+    public void An_RSA_4096_key_makes_a_chain_that_checks() => Every_algorithm_of_kubeadm_makes_a_chain_that_checks(EtcdKeyAlgorithm.Rsa4096);
+
     [Theory]
     [InlineData(EtcdKeyAlgorithm.EcdsaP384)]
     [InlineData(EtcdKeyAlgorithm.Rsa3072)]
-    [InlineData(EtcdKeyAlgorithm.Rsa4096)]
     public void Every_algorithm_of_kubeadm_makes_a_chain_that_checks(EtcdKeyAlgorithm algorithm)
     {
-        using PemWithKey authority = Make.Authority(algorithm);
+        using PemWithKey authority = CertificateFactory.CreateAuthority(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
         using IssuingAuthority issuer = Make.Issuer(authority);
         CertificateProfile profile = Make.Profile(KubeadmCertificates.PeerName);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, algorithm == EtcdKeyAlgorithm.EcdsaP384 ? algorithm : EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year);

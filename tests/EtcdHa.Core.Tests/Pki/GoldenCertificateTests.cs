@@ -7,13 +7,9 @@ namespace EtcdHa.Core.Tests.Pki;
 /// <summary>Every golden case with certificates, those added later too.</summary>
 public class GoldenCertificateTests
 {
+    // EtcdHa writes for v1.13.0 and later.
     public static IEnumerable<TheoryDataRow<string>> Cases()
-        => GoldenCase.WithCertificates.Select(name => new TheoryDataRow<string>(name)
-        {
-            Skip = new GoldenCase(name).Kubeadm is { } kubeadm && !kubeadm.IsSince(13)
-                ? $"Kubernetes {kubeadm} is older than v1.13.0, the oldest version EtcdHa writes for."
-                : null,
-        });
+        => GoldenCase.WithCertificates.Where(name => new GoldenCase(name).Kubeadm.IsSince(13)).Select(name => new TheoryDataRow<string>(name));
 
     [Theory]
     [MemberData(nameof(Cases))]
@@ -27,14 +23,16 @@ public class GoldenCertificateTests
     {
         EtcdTopology topology = golden.CertificateTopology();
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
-        using PemWithKey authority = CertificateFactory.CreateAuthority(topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules);
+        using PemWithKey authority = CertificateFactory.CreateAuthority(
+            topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
         using IssuingAuthority issuer = Make.Issuer(authority);
         string theirAuthority = golden.Certificate(KubeadmCertificates.AuthorityName);
         List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.AuthorityName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(authority.Pem))];
+        using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
             // kubeadm made each in a process of its own, some time after the CA.
-            using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
+            using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
             outlines.Add((
                 profile.Name,
                 DerOutline.OfLeaf(golden.Certificate(profile.Name), theirAuthority, rules.LeafBackdating is null),

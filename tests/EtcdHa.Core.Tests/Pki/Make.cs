@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using EtcdHa.Core.Pki;
 
@@ -10,6 +11,8 @@ internal static class Make
     public static readonly TimeSpan Year = TimeSpan.FromHours(8760);
     public static readonly TimeSpan TenYears = TimeSpan.FromHours(87600);
 
+    private static readonly ConcurrentDictionary<(EtcdKeyAlgorithm, int), Lazy<string>> SharedKeys = new();
+
     public static EtcdTopology Topology(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, params EtcdMember[] members) => new()
     {
         KubernetesVersion = "v1.36.3",
@@ -19,6 +22,17 @@ internal static class Make
 
     public static PemWithKey Authority(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset? now = null)
         => CertificateFactory.CreateAuthority(algorithm, now ?? Now, TenYears);
+
+    /// <summary>A key for a test that does not need a new one. RSA keys take long to generate, so each number is generated once.</summary>
+    public static PrivateKey SharedKey(EtcdKeyAlgorithm algorithm, int number)
+    {
+        string pem = SharedKeys.GetOrAdd((algorithm, number), _ => new(() =>
+        {
+            using PemWithKey made = Authority(algorithm);
+            return KeyText(made);
+        })).Value;
+        return PrivateKey.TryRead(pem.AsSpan(), out _)!;
+    }
 
     public static IssuingAuthority Issuer(PemWithKey authority) => IssuingAuthority.Read(authority.Pem, authority.KeyPem.Span);
 

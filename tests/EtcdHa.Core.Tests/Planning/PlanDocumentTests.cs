@@ -3,6 +3,7 @@ using EtcdHa.Core.Tests.Topology;
 
 namespace EtcdHa.Core.Tests.Planning;
 
+[Integration] // The workstation paths are Unix paths.
 public sealed class PlanDocumentTests
 {
     private static EtcdPlan Plan { get; } = new()

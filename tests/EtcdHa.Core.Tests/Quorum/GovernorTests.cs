@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
@@ -13,7 +12,7 @@ using EtcdHa.Core.Topology;
 namespace EtcdHa.Core.Tests.Quorum;
 
 /// <summary>The door to etcds that run, on three hosts of this machine's own shell.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class GovernorTests
 {
     private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
@@ -192,17 +191,18 @@ public sealed class GovernorTests
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
-        Governor governor = Governor(cluster, hosts, new FakeHealth { Leader = "infra2" }, steady: TimeSpan.FromSeconds(3));
+        var health = new FakeHealth { Leader = "infra2" };
+        Governor governor = Governor(cluster, hosts, health, steady: TimeSpan.FromSeconds(3), clock: new QuestionClock(health));
         List<(string Member, long At)> disturbed = [];
 
         await RollAsync(governor, cluster, member => DisturbAsync(governor, member, () =>
         {
-            disturbed.Add((member.Name, Stopwatch.GetTimestamp()));
+            disturbed.Add((member.Name, health.Questions));
             return Task.CompletedTask;
         }));
 
         Assert.Equal(["infra0", "infra1", "infra2"], disturbed.Select(d => d.Member));
-        Assert.True(Stopwatch.GetElapsedTime(disturbed[0].At, disturbed[1].At) > TimeSpan.FromSeconds(3));
+        Assert.InRange(disturbed[1].At - disturbed[0].At, 4, long.MaxValue);
     }
 
     [Fact]
@@ -353,7 +353,8 @@ public sealed class GovernorTests
         return cluster;
     }
 
-    private Governor Governor(TestCluster cluster, ClusterHosts hosts, IClusterHealth health, TimeSpan steady = default, bool checksV2Store = false)
+    private Governor Governor(
+        TestCluster cluster, ClusterHosts hosts, IClusterHealth health, TimeSpan steady = default, bool checksV2Store = false, TimeProvider? clock = null)
     {
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         var settings = new GovernorSettings
@@ -361,7 +362,7 @@ public sealed class GovernorTests
             Health = TimeSpan.FromSeconds(1), Steady = steady, Restart = TimeSpan.FromSeconds(checksV2Store ? 20 : 1), Pause = TimeSpan.FromMilliseconds(50),
             ChecksV2Store = checksV2Store,
         };
-        return new Governor(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), TimeProvider.System);
+        return new Governor(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);
     }
 
     private static Task RollAsync(Governor governor, TestCluster cluster, Func<EtcdMember, Task> disturb) => governor.RollAsync(

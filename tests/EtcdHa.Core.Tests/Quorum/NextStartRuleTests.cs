@@ -7,6 +7,7 @@ using EtcdHa.Core.Tests.Hosts;
 namespace EtcdHa.Core.Tests.Quorum;
 
 /// <summary>The dangers of a member's next start in their different spellings, found by the real scripts.</summary>
+[Integration]
 public sealed class NextStartRuleTests
 {
     private const string Force = "ForceNewClusterSet";
@@ -116,7 +117,6 @@ public sealed class NextStartRuleTests
     // The refusal with the host's manifest, and with the topology's.
     private static async Task<(string?, string?)> JudgeAsync(TestHost host)
     {
-        host.ShowEtcds([]);
         EtcdMember member = Topology.Members[0];
         HostEtcd found = await host.Session.AskAsync(HostEtcd.Query(Topology, member), TestContext.Current.CancellationToken);
         return (NextStartRule.Refusal("h", Topology, member, found)?.ErrorId, NextStartRule.WithNewManifest("h", Topology, member, found)?.ErrorId);

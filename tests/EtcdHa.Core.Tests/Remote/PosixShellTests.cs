@@ -23,6 +23,7 @@ public sealed class PosixShellTests
     [Fact]
     public void A_nul_is_refused() => Assert.Throws<ArgumentException>(() => PosixShell.Quote("a\0b"));
 
+    [Integration]
     [Theory]
     [InlineData("dash")]
     [InlineData("bash")]

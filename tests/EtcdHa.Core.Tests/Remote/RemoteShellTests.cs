@@ -30,6 +30,7 @@ public sealed class RemoteShellTests
         return data;
     }
 
+    [Integration]
     [Theory]
     [MemberData(nameof(LoginAndScriptShells))]
     public async Task Fault32_A_script_and_its_inputs_arrive_whole_under_any_login_shell(string login, string inner, bool asRoot)
@@ -56,6 +57,7 @@ public sealed class RemoteShellTests
         Assert.Equal("""C|/|0077|it's "$x" \n !!|""", output.ErrorText);
     }
 
+    [Integration]
     [Fact]
     public async Task The_command_line_holds_neither_script_nor_input()
     {
@@ -85,6 +87,7 @@ public sealed class RemoteShellTests
         }
     }
 
+    [Integration]
     [Theory]
     [InlineData("exit 3", 3)]
     [InlineData("false; echo not reached", 1)]
@@ -102,6 +105,7 @@ public sealed class RemoteShellTests
         Assert.Equal("", output.Text);
     }
 
+    [Integration]
     [Fact]
     public async Task A_failed_step_is_told_with_host_step_code_and_the_last_lines_without_control_characters()
     {
@@ -116,6 +120,7 @@ public sealed class RemoteShellTests
         Assert.Equal("infra0 failed to write /etc/x (exit code 28): line 4; line 5; line 6; line 7; [31mno space", error.Message);
     }
 
+    [Integration]
     [Fact]
     public async Task Output_without_a_last_newline_and_binary_output_stay_as_they_are()
     {
@@ -158,6 +163,7 @@ public sealed class RemoteShellTests
         }
     }
 
+    [Integration]
     [Fact]
     public async Task A_connection_that_breaks_at_any_byte_of_the_input_places_nothing()
     {
@@ -177,17 +183,16 @@ public sealed class RemoteShellTests
         }
     }
 
+    [Integration]
     [Fact]
-    public async Task A_mebibyte_of_input_takes_seconds_at_most()
+    public async Task A_mebibyte_of_input_arrives_within_the_default_timeout()
     {
         await using LocalShellTransport transport = new();
-        Stopwatch watch = Stopwatch.StartNew();
 
         RemoteOutput output = await transport.Shell().RunAsync(
             new RemoteScript("count", "input | wc -c") { Inputs = [new byte[1 << 20]] }, TestContext.Current.CancellationToken);
 
         Assert.Equal("1048576", output.Text.Trim());
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(20));
     }
 
     [Fact]
@@ -219,6 +224,7 @@ public sealed class RemoteShellTests
         Assert.Equal(RemoteShellProtocol.Command(asRoot ? new RemoteSudo() : null, stop.Marker), stop.Command);
     }
 
+    [Integration]
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
@@ -226,16 +232,17 @@ public sealed class RemoteShellTests
     public async Task What_runs_under_a_marker_is_ended_by_it_and_nothing_else(string inner)
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", inner);
-        using Process marked = Process.Start("/usr/bin/setsid", ["--wait", "sh", "-c", "sleep 60; true", "EtcdHa0123"])!;
-        using Process other = Process.Start("/usr/bin/setsid", ["--wait", "sh", "-c", "sleep 60; true", "EtcdHa4567"])!;
+        string marker = NewMarker();
+        using Process marked = Process.Start("/usr/bin/setsid", ["--wait", "sh", "-c", "sleep 600; true", marker])!;
+        using Process other = Process.Start("/usr/bin/setsid", ["--wait", "sh", "-c", "sleep 600; true", NewMarker()])!;
         try
         {
-            await Task.Delay(300, TestContext.Current.CancellationToken);
+            await UntilStartedAsync(marked);
             RemoteOutput output = await transport.Shell().RunAsync(
-                new RemoteScript("stop", RemoteShellProtocol.StopScript(["EtcdHa0123"])), TestContext.Current.CancellationToken);
+                new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
 
             Assert.Equal("", output.ErrorText);
-            Assert.True(marked.WaitForExit(TimeSpan.FromSeconds(5)));
+            Assert.True(marked.WaitForExit(HangGuard.Limit));
             Assert.False(other.HasExited);
         }
         finally
@@ -246,19 +253,21 @@ public sealed class RemoteShellTests
     }
 
     // Everybody reads the marker in the process list, and may call his process what he likes: here as if the fields behind the name were another's.
+    [Integration]
     [Fact]
     public async Task The_name_of_a_marked_process_leads_to_no_other_process_group()
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
-        using Process victim = Process.Start("/usr/bin/setsid", ["sleep", "60"])!;
+        string marker = NewMarker();
+        using Process victim = Process.Start("/usr/bin/setsid", ["sleep", "600"])!;
         using Process impostor = Process.Start(
-            "/usr/bin/setsid", ["sh", "-c", "printf 'a b c %s ' \"$1\" > /proc/$$/comm; sleep 60; true", "EtcdHa0123", $"{victim.Id}"])!;
+            "/usr/bin/setsid", ["sh", "-c", "printf 'a b c %s ' \"$1\" > /proc/$$/comm; sleep 600; true", marker, $"{victim.Id}"])!;
         try
         {
-            await Task.Delay(300, TestContext.Current.CancellationToken);
-            await transport.Shell().RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript(["EtcdHa0123"])), TestContext.Current.CancellationToken);
+            await UntilStartedAsync(impostor);
+            await transport.Shell().RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
 
-            Assert.True(impostor.WaitForExit(TimeSpan.FromSeconds(5)));
+            Assert.True(impostor.WaitForExit(HangGuard.Limit));
             Assert.False(victim.WaitForExit(TimeSpan.FromMilliseconds(300)));
         }
         finally
@@ -268,21 +277,23 @@ public sealed class RemoteShellTests
         }
     }
 
+    [Integration]
     [Theory]
     [InlineData("trap : TERM; while :; do sleep 0.1; done", true)]
-    [InlineData("trap '' TERM; sleep 60; true", false)]
+    [InlineData("trap '' TERM; sleep 600; true", false)]
     public async Task What_does_not_end_is_killed_unless_it_is_in_the_part_that_must_not_stop_half_way(string script, bool isKilled)
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
-        using Process marked = Process.Start("/usr/bin/setsid", ["sh", "-c", script, "EtcdHa0123"])!;
+        string marker = NewMarker();
+        using Process marked = Process.Start("/usr/bin/setsid", ["sh", "-c", script, marker])!;
         try
         {
-            await Task.Delay(300, TestContext.Current.CancellationToken);
-            string stop = RemoteShellProtocol.StopScript(["EtcdHa0123"]);
+            await UntilStartedAsync(marked);
+            string stop = RemoteShellProtocol.StopScript([marker]);
             Assert.Contains("sleep 10;", stop, StringComparison.Ordinal);
             await transport.Shell().RunAsync(new RemoteScript("stop", stop.Replace("sleep 10;", "sleep 1;", StringComparison.Ordinal)), TestContext.Current.CancellationToken);
 
-            Assert.Equal(isKilled, marked.WaitForExit(TimeSpan.FromSeconds(isKilled ? 30 : 5)));
+            Assert.Equal(isKilled, marked.WaitForExit(isKilled ? HangGuard.Limit : TimeSpan.FromSeconds(3)));
         }
         finally
         {
@@ -290,17 +301,19 @@ public sealed class RemoteShellTests
         }
     }
 
+    [Integration]
     [Fact]
     public async Task A_marked_process_of_another_user_is_left_alone()
     {
         Assert.SkipUnless(Environment.UserName == "root" && File.Exists("/usr/bin/setpriv"), "only root can start a process of another user");
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
+        string marker = NewMarker();
         using Process foreign = Process.Start(
-            "/usr/bin/setpriv", ["--reuid", "65534", "--clear-groups", "setsid", "sh", "-c", "sleep 60; true", "EtcdHa0123"])!;
+            "/usr/bin/setpriv", ["--reuid", "65534", "--clear-groups", "setsid", "sh", "-c", "sleep 600; true", marker])!;
         try
         {
-            await Task.Delay(300, TestContext.Current.CancellationToken);
-            await transport.Shell().RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript(["EtcdHa0123"])), TestContext.Current.CancellationToken);
+            await UntilStartedAsync(foreign);
+            await transport.Shell().RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
 
             Assert.False(foreign.WaitForExit(TimeSpan.FromMilliseconds(300)));
         }
@@ -319,6 +332,7 @@ public sealed class RemoteShellTests
             () => new RemoteShell(FakeSshTransport.Stalled(), "infra0").RunAsync(new RemoteScript("try", "true"), cancel.Token));
     }
 
+    [Integration]
     [Theory]
     [InlineData("sudo: a password is required", "SudoPasswordRequired")]
     [InlineData("sudo: interactive authentication is required", "SudoPasswordRequired")]
@@ -343,6 +357,7 @@ public sealed class RemoteShellTests
         Assert.False(File.Exists(trace));
     }
 
+    [Integration]
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
@@ -360,6 +375,7 @@ public sealed class RemoteShellTests
         Assert.Equal("SudoMissing", error.ErrorId);
     }
 
+    [Integration]
     [Fact]
     public async Task Root_needs_no_sudo()
     {
@@ -373,6 +389,7 @@ public sealed class RemoteShellTests
     }
 
     // As with log_input and log_output in sudoers. The lab's SudoTests do the same with the real one.
+    [Integration]
     [Fact]
     public async Task B31_a_sudo_that_records_its_input_and_output_sees_neither_what_a_script_reads_nor_what_it_writes()
     {
@@ -390,6 +407,7 @@ public sealed class RemoteShellTests
         Assert.Matches("^EtcdHa[0-9A-F]{32} began\n$", await File.ReadAllTextAsync(Path.Combine(transport.Home, "io"), TestContext.Current.CancellationToken));
     }
 
+    [Integration]
     [Fact]
     public async Task A_host_without_base64_is_told_so()
     {
@@ -420,6 +438,12 @@ public sealed class RemoteShellTests
     [Fact]
     public void A_script_in_a_message_is_its_step_only() =>
         Assert.Equal("copy", new RemoteScript("copy", "echo s3cret") { Inputs = [new byte[] { 1 }] }.ToString());
+
+    // These processes are this machine's, so another test run must not have the same marker.
+    private static string NewMarker() => $"EtcdHa{Guid.NewGuid():N}";
+
+    // The shell has run everything before its sleep once it has a child.
+    private static Task UntilStartedAsync(Process shell) => HangGuard.UntilAsync(() => TestSshd.Run("pgrep", "-P", $"{shell.Id}").Length > 0);
 
     private static LocalShellTransport Local(string login, string inner)
     {

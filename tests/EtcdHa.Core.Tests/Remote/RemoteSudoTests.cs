@@ -43,12 +43,15 @@ public sealed class RemoteSudoTests
         return data;
     }
 
+    [Integration]
     [Theory]
     [MemberData(nameof(LoginAndScriptShells))]
     public async Task The_right_password_is_read_by_sudo_and_the_script_gets_its_input(string login, string inner)
     {
         await using LocalShellTransport transport = Host(Sudo, login, inner);
-        byte[] secret = [.. Enumerable.Range(0, 300_000).Select(i => (byte)(i * 7))];
+
+        // More than a pipe holds, once for each shell that reads it. The login shell does not read the input.
+        byte[] secret = [.. Enumerable.Range(0, login == "/usr/bin/dash" ? 100_000 : 1000).Select(i => (byte)(i * 7))];
 
         RemoteOutput output = await Shell(transport).RunAsync(
             new RemoteScript("copy", "echo said >&2; cat; input; input | wc -c") { AsRoot = true, Inputs = [secret, secret] },
@@ -56,11 +59,12 @@ public sealed class RemoteSudoTests
 
         Assert.Equal(0, output.ThrowIfFailed().ExitCode);
         Assert.Equal(secret, output.Output[..secret.Length].ToArray());
-        Assert.Equal("300000", Encoding.ASCII.GetString(output.Output[secret.Length..].Span).Trim());
+        Assert.Equal($"{secret.Length}", Encoding.ASCII.GetString(output.Output[secret.Length..].Span).Trim());
         Assert.Equal("said\n", output.ErrorText);
         Assert.Equal([Password], Asked(transport));
     }
 
+    [Integration]
     [Theory]
     [InlineData("/usr/bin/dash", "Sorry, try again.")]
     [InlineData("/usr/bin/bash", "Sorry, try again.")]
@@ -82,6 +86,7 @@ public sealed class RemoteSudoTests
         Assert.False(File.Exists(trace));
     }
 
+    [Integration]
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
@@ -108,6 +113,7 @@ public sealed class RemoteSudoTests
         Assert.DoesNotContain(Convert.ToBase64String(Encoding.UTF8.GetBytes(Password))[..12], output.Text + output.ErrorText, StringComparison.Ordinal);
     }
 
+    [Integration]
     [Fact]
     public async Task While_sudo_checks_the_password_no_process_shows_it()
     {
@@ -122,6 +128,7 @@ public sealed class RemoteSudoTests
         Assert.DoesNotContain(Convert.ToBase64String(Encoding.UTF8.GetBytes(Password))[..12], processes, StringComparison.Ordinal);
     }
 
+    [Integration]
     [Theory]
     [InlineData("operator is not in the sudoers file.", "SudoNotAllowed")]
     [InlineData("Sorry, user operator is not allowed to execute '/usr/bin/env LC_ALL=C sh' as root on infra0.", "SudoNotAllowed")]
@@ -144,6 +151,7 @@ public sealed class RemoteSudoTests
         Assert.DoesNotContain("EtcdHa", error.Message, StringComparison.Ordinal);
     }
 
+    [Integration]
     [Fact]
     public async Task A_root_login_needs_neither_sudo_nor_the_password()
     {
@@ -156,6 +164,7 @@ public sealed class RemoteSudoTests
         Assert.Equal("ok", output.Text);
     }
 
+    [Integration]
     [Theory]
     [InlineData(EtcdSudoMode.NonInteractive, "SudoPasswordRequired")]
     [InlineData(EtcdSudoMode.None, "SudoNotUsed")]

@@ -6,6 +6,7 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Remote;
 
 /// <summary>Scripts that share a shell of root's, through a real sshd. A script's <c>$PPID</c> is that shell.</summary>
+[Integration]
 public sealed class RootShellTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -133,7 +134,7 @@ public sealed class RootShellTests
 
         dialogue.Hear("er"u8, isError: true);
 
-        await answered.WaitAsync(TimeSpan.FromSeconds(30), Token);
+        await answered.Guarded();
     }
 
     private static RemoteScript Root(string text) => new("try", text) { AsRoot = true };
@@ -141,14 +142,7 @@ public sealed class RootShellTests
     private static async Task<string> RunAsync(RemoteShell shell, string text) => (await shell.RunAsync(Root(text), Token)).Text.Trim();
 
     // One that has ended and that nobody has waited for has no directory any more.
-    private static async Task RequireGoneAsync(string pid)
-    {
-        for (int tries = 0; Directory.Exists($"/proc/{pid}/cwd"); tries++)
-        {
-            Assert.True(tries < 300, $"process {pid} still runs");
-            await Task.Delay(100, Token);
-        }
-    }
+    private static Task RequireGoneAsync(string pid) => HangGuard.UntilAsync(() => !Directory.Exists($"/proc/{pid}/cwd"));
 
     private static async Task WithShellAsync(Func<RemoteShell, Task> test, string config = "MaxSessions 10", RemoteSudo? sudo = null)
     {

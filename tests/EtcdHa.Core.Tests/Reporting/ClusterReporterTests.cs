@@ -7,7 +7,7 @@ using EtcdHa.Core.Tests.Runs;
 namespace EtcdHa.Core.Tests.Reporting;
 
 /// <summary>Reports of a host that is really looked at.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterReporterTests
 {
     private const string Pki = "/etc/kubernetes/pki/";

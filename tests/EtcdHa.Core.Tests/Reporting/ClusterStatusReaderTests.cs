@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
 using EtcdHa.Core.Remote;
@@ -14,6 +13,7 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Reporting;
 
 /// <summary>Many clusters at the same time, one of them real.</summary>
+[Integration]
 public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
 {
     [Fact]
@@ -43,11 +43,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         ConcurrentBag<EtcdClusterStatus> rows = [];
         var options = new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = TestContext.Current.CancellationToken };
 
-        long start = Stopwatch.GetTimestamp();
         await Parallel.ForEachAsync(all, options, async (topology, token) => rows.Add(await reader.ReadAsync(topology, cluster.StagingPath, token)));
-        TimeSpan took = Stopwatch.GetElapsedTime(start);
 
-        output.WriteLine($"{took.TotalSeconds:0.0} s");
         foreach (IGrouping<string, EtcdClusterStatus> same in rows.GroupBy(r => $"{r.State} {r.Reason}"))
         {
             output.WriteLine($"{same.Count()} {same.Key}");
@@ -57,7 +54,6 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         EtcdClusterStatus right = Assert.Single(rows, r => r.State != EtcdClusterState.Unknown);
         Assert.Equal(("real", EtcdClusterState.Ok, "", 3, 1), (right.Cluster, right.State, right.Reason, right.Healthy, right.SpareFailures));
         Assert.All(rows.Where(r => r != right), r => Assert.NotEmpty(r.Reason));
-        Assert.InRange(took, TimeSpan.Zero, 4 * time);
     }
 
     [Fact]

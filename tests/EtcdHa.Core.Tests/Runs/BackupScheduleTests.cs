@@ -7,7 +7,6 @@ using EtcdHa.Core.Tests.Topology;
 
 namespace EtcdHa.Core.Tests.Runs;
 
-[Collection(KubeletPort.Users)]
 public sealed class BackupScheduleTests
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddYears(56);
@@ -37,6 +36,7 @@ public sealed class BackupScheduleTests
         Assert.Equal(state == EtcdBackupScheduleState.Ok, schedule.Reason.Length == 0);
     }
 
+    [Integration]
     [Theory]
     [InlineData(15, 0, "*:00,15,30,45:00 UTC")]
     [InlineData(30, 4.5, "*:04,34:30 UTC")]
@@ -50,6 +50,7 @@ public sealed class BackupScheduleTests
         Assert.Equal(0, TestHost.Run("systemd-analyze", "calendar", calendar));
     }
 
+    [Integration]
     [Fact]
     public async Task A_host_that_cannot_be_asked_is_unknown_and_says_why()
     {
@@ -61,6 +62,7 @@ public sealed class BackupScheduleTests
         Assert.Contains("infra1: ", schedule.Reason, StringComparison.Ordinal);
     }
 
+    [Integration]
     [Fact]
     public async Task Backups_of_a_cluster_that_was_there_before_do_not_count()
     {

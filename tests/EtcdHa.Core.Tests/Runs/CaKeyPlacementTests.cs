@@ -4,6 +4,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Tests.Runs;
 
+[Integration]
 public sealed class CaKeyPlacementTests
 {
     private const string CaKey = "/etc/kubernetes/pki/etcd/ca.key";

@@ -6,7 +6,7 @@ using EtcdHa.Core.Tests.Hosts;
 
 namespace EtcdHa.Core.Tests.Runs;
 
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class CertificateRenewalTests
 {
     private const string Pki = RunningCluster.Pki;

@@ -12,7 +12,7 @@ using EtcdHa.Core.Tests.Staging;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>Hosts with manifests, and members that send a snapshot of a real etcd.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterBackupTests : IDisposable
 {
     private static readonly byte[] Data = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.16/snapshot.db"));

@@ -7,7 +7,7 @@ using EtcdHa.Core.Tests.Hosts;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>A host that is right but for what a test does to it, compared for real. No etcd runs on it.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterComparerTests
 {
     private const string NotRunning = "Process etcd: not running";

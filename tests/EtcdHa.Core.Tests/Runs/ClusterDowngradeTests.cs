@@ -15,6 +15,7 @@ using Grpc.Core;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>Members that answer as etcd 3.6 does while it goes back to 3.5; Debian has none.</summary>
+[Integration]
 public sealed class ClusterDowngradeTests : IAsyncLifetime
 {
     private const DowngradeRequest.Types.DowngradeAction Enable = DowngradeRequest.Types.DowngradeAction.Enable;

@@ -11,7 +11,7 @@ using EtcdHa.Core.Topology;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>A cluster that runs, found again from one host by the real scripts; etcd's own list is the test's.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterImporterTests
 {
     private const string ApiServer = "/etc/kubernetes/manifests/kube-apiserver.yaml";

@@ -8,7 +8,7 @@ using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Tests.Runs;
 
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterMembershipTests
 {
     // Another run replaced the member while this one asked; or the new member's address is one of an old member's host.

@@ -13,7 +13,7 @@ using EtcdHa.Core.Tests.Hosts;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>Plans of a host that is really looked at.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterPlannerTests
 {
     [Fact]

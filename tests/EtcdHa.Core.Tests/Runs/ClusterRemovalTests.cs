@@ -8,7 +8,7 @@ using EtcdHa.Core.Tests.Hosts;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>What is decided on when members are taken off: the hosts and the cluster as they are then, and who was chosen.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class ClusterRemovalTests
 {
     private readonly RunEvents _events = new() { HostFailed = (member, error) => Assert.Fail($"{member}: {error}") };

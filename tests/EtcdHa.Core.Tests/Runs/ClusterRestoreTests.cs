@@ -15,6 +15,7 @@ public sealed class ClusterRestoreTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    [Integration]
     [Fact]
     public async Task Fault72_A_cluster_that_came_alive_while_the_question_was_open_is_not_ended()
     {

@@ -7,9 +7,10 @@ using Google.Protobuf;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>Real members run full, and lose agreement about their data.</summary>
+[Integration]
 public sealed class DataCareTests
 {
-    private const int Quota = 16 << 20;
+    private const int Quota = 4 << 20;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -25,7 +26,7 @@ public sealed class DataCareTests
             {
                 for (int i = 0; i < 100; i++)
                 {
-                    await health.CallAsync(topology, topology.Members[0], Put("a", 500_000), Token);
+                    await health.CallAsync(topology, topology.Members[0], Put("a", 125_000), Token);
                 }
             });
             Assert.Contains("database space exceeded", full.Message, StringComparison.Ordinal);
@@ -48,7 +49,7 @@ public sealed class DataCareTests
             ClusterView view = await governor.LookAsync(topology.Members, Token);
             Assert.All(topology.Members, m => Assert.InRange(Defragmentation.Of(view, m).SizeBefore, 1, Quota / 4));
             Assert.All(topology.Members, m => Assert.Equal(Quota, Defragmentation.Of(view, m).Quota));
-            await health.CallAsync(topology, topology.Members[0], Put("b", 500_000), Token);
+            await health.CallAsync(topology, topology.Members[0], Put("b", 125_000), Token);
         });
     }
 
@@ -70,7 +71,7 @@ public sealed class DataCareTests
                 {
                     for (; count < 100; count++)
                     {
-                        await health.CallAsync(topology, topology.Members[0], Put($"/registry/events/{count}", 500_000), Token);
+                        await health.CallAsync(topology, topology.Members[0], Put($"/registry/events/{count}", 125_000), Token);
                     }
                 });
                 try
@@ -135,7 +136,7 @@ public sealed class DataCareTests
     private static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(ClusterHealth health, Governor governor)
         => await ClusterAlarms.ListAsync(health, await governor.LookAsync([], Token), Token);
 
-    internal static EtcdCall<bool> Put(string key, int size) => new("EtcdNotWritable", "put", TimeSpan.FromSeconds(10), async (connection, limit) =>
+    internal static EtcdCall<bool> Put(string key, int size) => new("EtcdNotWritable", "put", HangGuard.Limit, async (connection, limit) =>
     {
         await connection.Kv.PutAsync(
             new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) }, cancellationToken: limit);

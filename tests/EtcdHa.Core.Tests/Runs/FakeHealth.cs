@@ -114,3 +114,11 @@ internal sealed record FakeHealth : IClusterHealth
         Error = isHealthy ? "" : "down",
     };
 }
+
+/// <summary>A clock on which one second passes with each health query, and no time passes otherwise.</summary>
+internal sealed class QuestionClock(FakeHealth health) : TimeProvider
+{
+    public override long TimestampFrequency => 1;
+
+    public override long GetTimestamp() => health.Questions;
+}

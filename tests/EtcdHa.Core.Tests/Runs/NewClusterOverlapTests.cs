@@ -4,7 +4,7 @@ using EtcdHa.Core.Tests.Hosts;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>What a new cluster does not wait for, and what it still does. Told by the order of things, not by their time.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class NewClusterOverlapTests
 {
     private const string Key = "/etc/kubernetes/pki/etcd/server.key";

@@ -4,7 +4,7 @@ using EtcdHa.Core.Tests.Hosts;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>Plans of three hosts: what is done together, what one after the other, and what is not done any more when something fails.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class PlanRunnerClusterTests
 {
     private readonly List<string> _placed = [];

@@ -9,7 +9,7 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>Plans really run on a host, the staging folder included.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class PlanRunnerTests
 {
     [Fact]
@@ -171,7 +171,7 @@ public sealed class PlanRunnerTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
-        foreach (int number in plan.Steps.Select(s => s.Number))
+        foreach (int number in Tier.Sample(plan.Steps.Select(s => s.Number), 5))
         {
             bool reached = false;
             Exception? Cut(EtcdPlanStep step)
@@ -194,6 +194,12 @@ public sealed class PlanRunnerTests
         Assert.Empty((await cluster.PlanAsync()).Steps);
         Assert.InRange(plan.Steps.Count, 20, 40);
     }
+
+    [Soak]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task A_run_can_end_at_every_step(bool after) => A_run_that_ends_at_each_step_in_turn_is_finished_by_running_the_same_plan_again(after);
 
     [Fact]
     public async Task Fault02_A_host_that_fails_half_way_has_its_steps_told_apart_and_the_next_run_goes_on_there()

@@ -2,6 +2,7 @@ using EtcdHa.Core.Runs;
 
 namespace EtcdHa.Core.Tests.Runs;
 
+[Integration]
 public sealed class RecoveryOptionsTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

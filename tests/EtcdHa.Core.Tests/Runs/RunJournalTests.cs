@@ -8,7 +8,7 @@ using EtcdHa.Core.Tests.Ssh;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>SSH drops while a host is being locked: a run begins with all its locks and its journal, or not at all.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class RunJournalTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
@@ -21,14 +20,14 @@ using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Runs;
 
-/// <summary>Real etcds on the page's paths, each in the mount namespace of its host, with the staging folder they were built from.</summary>
+/// <summary>Real etcds on the page's paths, each on its own host, with the staging folder they were built from.</summary>
 internal sealed class RunningCluster : IAsyncDisposable
 {
     public const string Pki = "/etc/kubernetes/pki/";
 
     private readonly TemporaryFolder _files = new();
     private readonly List<TestHost> _hosts = [];
-    private readonly List<Process> _etcds = [];
+    private readonly List<HostProcess> _etcds = [];
 
     private readonly string? _peerHost;
     private readonly string[] _arguments;
@@ -61,6 +60,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <param name="arguments">More for every etcd.</param>
     public static async Task<RunningCluster> StartAsync(int size = 3, string? peerHost = null, params string[] arguments)
     {
+        Tier.RequireIntegration();
         Assert.SkipWhen(TestEtcdCluster.EtcdPath is null, "No etcd found: put it on PATH or name it in ETCDHA_TEST_ETCD.");
         var cluster = new RunningCluster(size, peerHost, arguments);
         await cluster.Folder.Authority.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow.AddDays(-2), Token);
@@ -71,7 +71,6 @@ internal sealed class RunningCluster : IAsyncDisposable
             cluster._hosts.Add(host);
             cluster.CopyTo(member);
             cluster._etcds.Add(cluster.Start(host, member));
-            host.ShowEtcds([cluster._etcds[^1].Id]);
         }
 
         await cluster.RequireHealthyAsync();
@@ -97,7 +96,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     public bool IsSameProcess(int member) => !_etcds[member].HasExited;
 
     /// <summary>Sends a member's etcd a signal: STOP makes it as good as dead, CONT brings it back.</summary>
-    public void Signal(int member, string signal) => TestHost.Run("kill", "-" + signal, $"{_etcds[member].Id}");
+    public void Signal(int member, string signal) => _etcds[member].Signal(signal);
 
     /// <summary>Renews as the cmdlet does; errors are in <see cref="Failures"/>.</summary>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(
@@ -159,8 +158,6 @@ internal sealed class RunningCluster : IAsyncDisposable
             await Task.Delay(100, Token);
         }
 
-        _etcds[member].Kill(entireProcessTree: true);
-        await _etcds[member].WaitForExitAsync(Token);
         _etcds[member].Dispose();
         byte[] data = await File.ReadAllBytesAsync(path, Token);
         while (data.AsSpan().IndexOf(wanted) is var at and >= 0)
@@ -170,7 +167,6 @@ internal sealed class RunningCluster : IAsyncDisposable
 
         await File.WriteAllBytesAsync(path, data, Token);
         _etcds[member] = Start(_hosts[member], Topology.Members[member]);
-        _hosts[member].ShowEtcds([_etcds[member].Id]);
     }
 
     /// <summary>The members restart with a CA that ended yesterday, and let nobody in.</summary>
@@ -186,12 +182,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             _hosts[IndexOf(member)].Write(MemberSteps.ManifestPath, EtcdManifest.Write(Topology, member), "600");
         }
 
-        foreach (Process etcd in _etcds)
-        {
-            etcd.Kill(entireProcessTree: true);
-            await etcd.WaitForExitAsync(Token);
-        }
-
+        _etcds.ForEach(etcd => etcd.Kill());
         _kubelets = Task.WhenAll(Enumerable.Range(0, _hosts.Count).Select(RunKubeletAsync));
     }
 
@@ -249,19 +240,19 @@ internal sealed class RunningCluster : IAsyncDisposable
         Assert.All(rows, row => Assert.True(row.Healthy, $"{row.Member}: {row.Error}"));
     }
 
-    /// <summary>Asks until the members are as wanted, for a minute at most.</summary>
+    /// <summary>Asks until the members are as wanted.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
         Func<IReadOnlyList<EtcdEndpointHealth>, bool> wanted, string? authorityKey = null)
     {
         using EtcdClientCredentials client = Client(authorityKey ?? File.ReadAllText(Folder.AuthorityKeyPath));
-        var watch = Stopwatch.StartNew();
+        using var limit = new CancellationTokenSource(HangGuard.Limit);
         IReadOnlyList<EtcdEndpointHealth> rows;
         do
         {
             await Task.Delay(100, Token);
             rows = await Probe().CheckAllAsync(Topology, new EtcdAccess(client, TimeSpan.FromSeconds(5)), Token);
         }
-        while (!wanted(rows) && watch.Elapsed < TimeSpan.FromMinutes(1));
+        while (!wanted(rows) && !limit.IsCancellationRequested);
         return rows;
     }
 
@@ -270,13 +261,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         await _ending.CancelAsync();
         await _kubelets;
         _ending.Dispose();
-        foreach (Process etcd in _etcds)
-        {
-            etcd.Kill(entireProcessTree: true);
-            await etcd.WaitForExitAsync();
-            etcd.Dispose();
-        }
-
+        _etcds.ForEach(etcd => etcd.Dispose());
         foreach (TestHost host in _hosts)
         {
             await host.DisposeAsync();
@@ -308,38 +293,34 @@ internal sealed class RunningCluster : IAsyncDisposable
             {
                 _etcds[member].Dispose();
                 _etcds[member] = Start(_hosts[member], Topology.Members[member]);
-                _hosts[member].ShowEtcds([_etcds[member].Id]);
             }
             else if (!isWanted && !_etcds[member].HasExited)
             {
-                _etcds[member].Kill(entireProcessTree: true);
+                _etcds[member].Kill();
             }
 
             await Task.Delay(50, CancellationToken.None);
         }
     }
 
-    // The shell becomes etcd. It ends by itself should the test be killed.
-    private Process Start(TestHost host, EtcdMember member)
+    private HostProcess Start(TestHost host, EtcdMember member)
     {
         (string client, string peers) = ($"https://{member.Address}:2379", $"https://{member.Address}:2380");
         string[] arguments =
         [
-            "-m", "/usr/bin/dash", "-c",
-            $"mount --bind {host.Root}/etc /etc && mount --bind {host.Root}/var-lib /var/lib || exit; sleep 300 && kill -KILL $$ & exec \"$@\" > {host.Root}/etcd.log 2>&1",
-            "sh", TestEtcdCluster.EtcdPath!,
-            // Every host's script sees the others' etcds that start while it runs, and must not take them for its own: that holds its database.
-            $"--name={member.Name}", "--data-dir=/var/lib//etcd",
+            "/usr/bin/dash", "-c", $"exec \"$@\" > {host.Root}/etcd.log 2>&1", "sh", TestEtcdCluster.EtcdPath!,
+            $"--name={member.Name}", "--data-dir=/var/lib/etcd",
             $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
             $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}",
             $"--initial-cluster={string.Join(',', Topology.Members.Select(m => $"{m.Name}=https://{m.Address}:2380"))}",
             "--client-cert-auth=true", $"--trusted-ca-file={Pki}etcd/ca.crt", $"--cert-file={Pki}etcd/server.crt", $"--key-file={Pki}etcd/server.key",
             "--peer-client-cert-auth=true", $"--peer-trusted-ca-file={Pki}etcd/ca.crt",
             $"--peer-cert-file={Pki}etcd/peer.crt", $"--peer-key-file={Pki}etcd/peer.key", "--logger=zap", "--log-outputs=stderr",
+            "--unsafe-no-fsync",
             .. _peerHost is null ? [] : new[] { $"--peer-cert-allowed-hostname={_peerHost}" },
             .. _arguments,
         ];
-        return Process.Start("unshare", arguments);
+        return host.Start(arguments);
     }
 
     private sealed class Connector(RunningCluster cluster) : ISshConnector

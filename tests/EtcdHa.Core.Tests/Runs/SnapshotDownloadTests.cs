@@ -17,6 +17,7 @@ public sealed class SnapshotDownloadTests : IDisposable
 
     private string Target => Path.Join(_folder.FullName, "etcd.db");
 
+    [Integration]
     [Fact]
     public async Task What_a_real_member_sends_is_saved_whole_and_private_and_etcds_own_tool_takes_it()
     {

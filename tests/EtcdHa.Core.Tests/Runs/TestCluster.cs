@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Kubelet;
 using EtcdHa.Core.Locks;
@@ -14,16 +13,14 @@ using EtcdHa.Core.Tests.Staging;
 namespace EtcdHa.Core.Tests.Runs;
 
 /// <summary>
-/// A cluster whose hosts are this machine's own shell, each in a mount namespace, so that the real scripts run, with a staging
-/// folder. Its data directory has a name of its own: other etcd processes of this machine are not its members'.
+/// A cluster of test hosts, on which the real scripts run, with a staging folder.
 /// </summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
-    private readonly KubeletPort _port = new();
     private readonly TemporaryFolder _folder = new();
 
     private readonly IReadOnlyList<TestHost> _hosts;
-    private readonly Dictionary<string, Process> _etcds = [];
+    private readonly Dictionary<string, HostProcess> _etcds = [];
     private readonly CancellationTokenSource _ending = new();
     private Task _kubelets = Task.CompletedTask;
 
@@ -35,8 +32,7 @@ internal sealed class TestCluster : IAsyncDisposable
         foreach (TestHost host in hosts)
         {
             host.Unit(active: "activating", sub: "auto-restart", onRestart: $"""
-                setsid sh -c 'sleep 300 & wait' kubelet --config={KubeletOptions.DefaultConfigPath} < /dev/null > /dev/null 2>&1 &
-                echo $! >> {Kubelets}
+                setsid sh -c 'sleep infinity & wait' kubelet --config={KubeletOptions.DefaultConfigPath} < /dev/null > /dev/null 2>&1 &
                 sed -i -e s/^ActiveState=.*/ActiveState=active/ -e s/^SubState=.*/SubState=running/ -e s/^MainPID=.*/MainPID=$!/ $unit
                 """);
         }
@@ -50,7 +46,6 @@ internal sealed class TestCluster : IAsyncDisposable
             IsTokenGenerated = true,
         };
         Hosts = Connections();
-        ShowEtcds();
     }
 
     /// <summary>The first member's host.</summary>
@@ -82,8 +77,6 @@ internal sealed class TestCluster : IAsyncDisposable
         },
     };
 
-    private string Kubelets => Path.Combine(Host.Root, "kubelets");
-
     public static async Task<TestCluster> CreateAsync(int members = 1)
     {
         var hosts = new List<TestHost>();
@@ -110,14 +103,12 @@ internal sealed class TestCluster : IAsyncDisposable
         string program = Path.Combine(Host.Root, "etcd");
         if (!File.Exists(program))
         {
-            File.Copy("/usr/bin/dash", program);
+            File.CreateSymbolicLink(program, "/usr/bin/dash");
         }
 
         StopEtcd(member);
-        _etcds[member] = Process.Start(new ProcessStartInfo(
-            program, ["-c", "read -r line; :", "etcd", $"--name={member}", $"--data-dir={Topology.DataDirectory}", .. more])
-        { RedirectStandardInput = true })!;
-        ShowEtcds();
+        _etcds[member] = this[member].Start(
+            [program, "-c", "read -r line; :", "etcd", $"--name={member}", $"--data-dir={Topology.DataDirectory}", .. more]);
     }
 
     /// <summary>From now on a member's etcd is started anew whenever its manifest changes, as the kubelet does.</summary>
@@ -140,14 +131,6 @@ internal sealed class TestCluster : IAsyncDisposable
             await Task.Delay(20);
         }
     });
-
-    private void ShowEtcds()
-    {
-        foreach (EtcdMember member in Topology.Members)
-        {
-            this[member.Name].ShowEtcds(_etcds.Where(e => e.Key == member.Name).Select(e => e.Value.Id));
-        }
-    }
 
     /// <summary>The members that plans are for; null: all.</summary>
     public IReadOnlyList<EtcdMember>? Chosen { get; set; }
@@ -200,29 +183,20 @@ internal sealed class TestCluster : IAsyncDisposable
         _ending.Dispose();
         await Hosts.DisposeAsync();
         _etcds.Keys.ToList().ForEach(StopEtcd);
-        foreach (string kubelet in File.Exists(Kubelets) ? await File.ReadAllLinesAsync(Kubelets) : [])
-        {
-            TestHost.Run("kill", "--", "-" + kubelet);
-        }
-
         foreach (TestHost host in _hosts)
         {
             await host.DisposeAsync();
         }
 
         _folder.Dispose();
-        _port.Dispose();
     }
 
     /// <summary>Ends what looks like a member's etcd.</summary>
     public void StopEtcd(string member)
     {
-        if (_etcds.Remove(member, out Process? running))
+        if (_etcds.Remove(member, out HostProcess? running))
         {
-            running.Kill();
-            running.WaitForExit();
             running.Dispose();
-            ShowEtcds();
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using System.Security.Cryptography;
 using EtcdHa.Core.Snapshots;
 
@@ -18,13 +17,17 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     {
         byte[] bytes = File.ReadAllBytes(Golden.PathOf("snapshots/small.db"));
         Assert.Equal(EtcdSnapshotIntegrity.Verified, Read(bytes).Integrity);
-        for (int i = 0; i < bytes.Length; i++)
+        foreach (int i in Tier.Sample(Enumerable.Range(0, bytes.Length), 31))
         {
             bytes[i] ^= 0x10;
             Assert.Equal(EtcdSnapshotIntegrity.Invalid, Read(bytes).Integrity);
             bytes[i] ^= 0x10;
         }
     }
+
+    [Soak]
+    [Fact]
+    public void Every_changed_byte_is_found() => Fault66_A_changed_byte_is_found_wherever_it_is();
 
     [Fact]
     public void Fault67_A_copied_database_is_not_sealed()
@@ -69,13 +72,18 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Fault31_Any_bytes_end_with_a_finding()
+    public void Fault31_Any_bytes_end_with_a_finding() => ReadDamaged(seed: 20261126, count: 500);
+
+    [Soak]
+    [Fact]
+    public void New_random_damage_ends_with_a_finding() => ReadDamaged(Random.Shared.Next(), count: 20_000);
+
+    private void ReadDamaged(int seed, int count)
     {
-        int seed = Environment.TickCount;
         output.WriteLine($"seed {seed}");
         var random = new Random(seed);
         Dictionary<string, int> found = [];
-        for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(3);)
+        for (int n = 0; n < count; n++)
         {
             byte[] bytes = [.. Whole];
             for (int i = random.Next(1, 8); i > 0; i--)

@@ -6,6 +6,7 @@ using EtcdHa.Core.Tests.Staging;
 namespace EtcdHa.Core.Tests.Snapshots;
 
 /// <summary>Snapshots of a real member that is written to and compacted.</summary>
+[Integration]
 public sealed class RealSnapshotTests
 {
     [Fact]

@@ -17,6 +17,7 @@ internal sealed class LocalShellTransport : ISshTransport
     /// <param name="loginShell">Program and arguments before <c>-c</c>.</param>
     public LocalShellTransport(params string[] loginShell)
     {
+        Tier.RequireIntegration();
         LoginShell = loginShell.Length == 0 ? ["/bin/sh"] : loginShell;
         Bin = _folder.CreateSubdirectory("bin").FullName;
         Home = _folder.CreateSubdirectory("home").FullName;
@@ -32,6 +33,9 @@ internal sealed class LocalShellTransport : ISshTransport
 
     public IReadOnlyList<string> LoginShell { get; }
 
+    /// <summary>Program and arguments that start the login shell in other namespaces.</summary>
+    public IReadOnlyList<string> Launcher { get; set; } = [];
+
     public string Bin { get; }
 
     public string Home { get; }
@@ -46,14 +50,17 @@ internal sealed class LocalShellTransport : ISshTransport
     public bool OnlyBin { get; set; }
 
     /// <summary>Puts a shell script in front of the host's programs.</summary>
-    public void Install(string name, string script)
+    public void Install(string name, string script) => WriteFile(Path.Combine(Bin, name), "#!/bin/sh\n" + script + "\n", "-m755");
+
+    /// <summary>Writes a file with <c>install</c>. If this process wrote it, a child that another test starts at that moment would hold it
+    /// open, and running the file would fail with "Text file busy".</summary>
+    public static void WriteFile(string path, string content, params string[] options)
     {
-        string path = Path.Combine(Bin, name);
-        File.WriteAllText(path, "#!/bin/sh\n" + script + "\n");
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(path, (UnixFileMode)0x1ED); // 0755
-        }
+        using Process install = Process.Start(new ProcessStartInfo("install", [.. options, "/dev/stdin", path]) { RedirectStandardInput = true })!;
+        install.StandardInput.Write(content);
+        install.StandardInput.Close();
+        install.WaitForExit();
+        Assert.Equal(0, install.ExitCode);
     }
 
     /// <summary>Puts another program in the place of one, such as bash in the place of sh.</summary>
@@ -74,7 +81,8 @@ internal sealed class LocalShellTransport : ISshTransport
         _commands.Add(command);
 
         // A session of its own, as sshd gives it: what is sent to the process group reaches nobody else.
-        ProcessStartInfo start = new("/usr/bin/setsid", [.. LoginShell, "-c", command])
+        string[] words = [.. Launcher, "/usr/bin/setsid", .. LoginShell, "-c", command];
+        ProcessStartInfo start = new(words[0], words[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -14,5 +14,5 @@ public sealed partial class TestSshd
         [KnownHosts("%h " + PublicKey("host_ed25519"))],
         EtcdHostKeyPolicy.Strict,
         null,
-        TimeSpan.FromSeconds(20));
+        HangGuard.Limit);
 }

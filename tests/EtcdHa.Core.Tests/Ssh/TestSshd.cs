@@ -13,7 +13,12 @@ public sealed partial class TestSshd : IAsyncDisposable
 
     private const int Ports = 3600;
 
+    private static readonly Lock RsaHostKeyLock = new();
+
     private static int _ports = Random.Shared.Next(Ports);
+
+    // An RSA key takes long to generate, so every sshd of a test run has the same RSA host key.
+    private static (string Private, string Public)? _rsaHostKey;
 
     private readonly DirectoryInfo _folder;
     private readonly ConcurrentQueue<string> _log = new();
@@ -28,6 +33,9 @@ public sealed partial class TestSshd : IAsyncDisposable
     public int Port { get; }
 
     public string UserName { get; } = Environment.UserName;
+
+    /// <summary>A shell command that does not exit until this sshd is disposed.</summary>
+    public string Blocker => $"while [ -d {_folder.FullName} ]; do sleep 1; done";
 
     public string Log => string.Join('\n', _log);
 
@@ -56,12 +64,13 @@ public sealed partial class TestSshd : IAsyncDisposable
 
     private static async Task<TestSshd> StartAsync(string? password, Func<TestSshd, string[]> prepare)
     {
+        Tier.RequireIntegration();
         Assert.SkipUnless(Missing is null, Missing ?? "");
         DirectoryInfo folder = Directory.CreateTempSubdirectory("etcdha-sshd-");
         TestSshd sshd = new(folder, FreePort());
         sshd.CreateKey("host_ed25519", "ed25519");
         sshd.CreateKey("host_ecdsa", "ecdsa");
-        sshd.CreateKey("host_rsa", "rsa");
+        sshd.WriteRsaHostKey();
         sshd.CreateKey("user", "ed25519");
         File.Copy(sshd.PathOf("user.pub"), sshd.PathOf("authorized_keys"));
         sshd.WriteConfiguration(prepare(sshd));
@@ -166,6 +175,7 @@ public sealed partial class TestSshd : IAsyncDisposable
 
     public static string Run(string program, params string[] arguments)
     {
+        Tier.RequireIntegration();
         using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         Task<string> error = process.StandardError.ReadToEndAsync();
         string output = process.StandardOutput.ReadToEnd();
@@ -189,6 +199,22 @@ public sealed partial class TestSshd : IAsyncDisposable
             {
                 // Somebody else's.
             }
+        }
+    }
+
+    private void WriteRsaHostKey()
+    {
+        string path = PathOf("host_rsa");
+        lock (RsaHostKeyLock)
+        {
+            _rsaHostKey ??= (File.ReadAllText(CreateKey("host_rsa", "rsa")), File.ReadAllText(path + ".pub"));
+            File.WriteAllText(path, _rsaHostKey.Value.Private);
+            File.WriteAllText(path + ".pub", _rsaHostKey.Value.Public);
+        }
+
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
     }
 
@@ -239,7 +265,7 @@ public sealed partial class TestSshd : IAsyncDisposable
         _process.BeginErrorReadLine();
         try
         {
-            await listening.Task.WaitAsync(TimeSpan.FromSeconds(20));
+            await listening.Task.WaitAsync(HangGuard.Limit);
         }
         catch (TimeoutException)
         {

@@ -43,6 +43,7 @@ public sealed class CertificateRequestTests : IDisposable
         }
     }
 
+    [Integration]
     [Theory]
     [InlineData("v1.36.3", EtcdKeyAlgorithm.Rsa2048, "Subject: CN = kube-etcd-healthcheck-client")]
     [InlineData("v1.36.3", EtcdKeyAlgorithm.EcdsaP384, "Subject: CN = kube-etcd-healthcheck-client")]
@@ -112,6 +113,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal(key, File.ReadAllText(first[0].KeyPath));
     }
 
+    [Integration]
     [Theory]
     [InlineData(EtcdKeyAlgorithm.EcdsaP256)]
     [InlineData(EtcdKeyAlgorithm.Rsa2048)]
@@ -143,6 +145,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.False(StagedMember.Expect(_staging.Path, Infra0, includesCaKey: true).IncludesCaKey);
     }
 
+    [Integration]
     [Fact]
     public async Task One_file_may_hold_all_certificates_and_the_CAs_in_any_order()
     {
@@ -158,6 +161,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Single(Pem.Certificates(File.ReadAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.ServerName))));
     }
 
+    [Integration]
     [Fact]
     public async Task What_is_not_the_requested_certificate_is_refused_with_every_difference_and_nothing_staged()
     {
@@ -185,6 +189,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal(before.Keys, Contents().Keys);
     }
 
+    [Integration]
     [Fact]
     public async Task A_right_certificate_is_replaced_by_force_and_a_wrong_one_without()
     {
@@ -201,6 +206,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal(EtcdChange.Updated, Assert.Single(new SignedCertificates(_staging, _topology, first, Now).Import([Infra0], force: false)).Status);
     }
 
+    [Integration]
     [Fact]
     public async Task A_new_key_takes_the_old_ones_certificate_along()
     {

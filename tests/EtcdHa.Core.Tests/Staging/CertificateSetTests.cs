@@ -253,11 +253,12 @@ public sealed class CertificateSetTests : IAsyncLifetime
         Assert.Equal(EtcdChange.Unchanged, (await Ensure()).Status);
     }
 
+    [Integration]
     [Fact]
     public async Task Cancelled_nothing_is_written()
     {
         using CancellationTokenSource source = new();
-        Task<EtcdCertificateSet> run = _staging.Certificates(Make.Topology(EtcdKeyAlgorithm.Rsa4096), Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, source.Token);
+        Task<EtcdCertificateSet> run = _staging.Certificates(Make.Topology(EtcdKeyAlgorithm.Rsa3072), Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, source.Token);
         await source.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);

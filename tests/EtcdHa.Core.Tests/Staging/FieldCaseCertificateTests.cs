@@ -7,6 +7,7 @@ namespace EtcdHa.Core.Tests.Staging;
 
 /// <summary>Certificates of other tools, as public reports have them, made by openssl: what etcd takes is taken, what it refuses is refused
 /// at import.</summary>
+[Integration]
 public sealed partial class FieldCaseCertificateTests : IDisposable
 {
     private const string Authority = "keyUsage=critical,keyCertSign,cRLSign";

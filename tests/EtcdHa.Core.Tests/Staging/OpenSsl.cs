@@ -12,6 +12,7 @@ internal static class OpenSsl
     /// <summary>What it prints, errors after the rest; null when it is not installed.</summary>
     public static async Task<string?> RunAsync(params string[] arguments)
     {
+        Tier.RequireIntegration();
         ProcessStartInfo start = new("openssl", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         try
         {

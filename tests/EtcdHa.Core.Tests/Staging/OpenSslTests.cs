@@ -4,6 +4,7 @@ using EtcdHa.Core.Tests.Pki;
 namespace EtcdHa.Core.Tests.Staging;
 
 /// <summary>openssl as a second opinion on what we write.</summary>
+[Integration]
 public sealed class OpenSslTests : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();

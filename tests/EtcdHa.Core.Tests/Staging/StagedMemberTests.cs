@@ -44,6 +44,7 @@ public sealed class StagedMemberTests : IDisposable
         Assert.StartsWith($"Run {command} ", error.RecommendedAction, StringComparison.Ordinal);
     }
 
+    [Integration]
     [Fact]
     public async Task A_link_in_the_place_of_a_key_is_not_followed()
     {
@@ -69,6 +70,7 @@ public sealed class StagedMemberTests : IDisposable
         Assert.Equal((true, true, 0), (nothing.KubeadmConfig is null, nothing.AuthoritySha256 is null, nothing.Keys.Count));
     }
 
+    [Integration]
     [Fact]
     public async Task Client_files_are_read_and_a_missing_or_unreadable_one_is_named()
     {

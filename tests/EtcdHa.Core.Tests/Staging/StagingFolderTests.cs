@@ -61,6 +61,7 @@ public sealed class StagingFolderTests : IDisposable
     public void A_name_that_is_no_folder_name_is_refused(string name)
         => AssertStaging("StagingMemberNameInvalid", () => _staging.WriteKubeadmConfig(new EtcdMember(name, "10.0.0.6"), "x"));
 
+    [Integration]
     [Fact]
     public async Task Folders_are_private_and_keys_too()
     {
@@ -71,6 +72,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.All(Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories), f => Assert.Equal(f.EndsWith(".key", StringComparison.Ordinal) ? "600" : "644", Mode(f)));
     }
 
+    [Integration]
     [Fact]
     public async Task A_key_others_could_read_is_taken_from_them()
     {
@@ -161,6 +163,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.False(Directory.Exists(_staging.Path));
     }
 
+    [Integration]
     [Theory]
     [InlineData("staging")]
     [InlineData("staging/infra0")]
@@ -175,6 +178,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.Empty(Directory.EnumerateFileSystemEntries(_temporary["elsewhere"]));
     }
 
+    [Integration]
     [Fact]
     public void A_dangling_link_is_not_followed_either()
     {
@@ -185,6 +189,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.False(File.Exists(_temporary["nowhere"]));
     }
 
+    [Integration]
     [Fact]
     public void Removing_does_not_reach_through_links()
     {
@@ -208,6 +213,7 @@ public sealed class StagingFolderTests : IDisposable
         AssertStaging("StagingPathIsFolder", () => _staging.WriteKubeadmConfig(Infra0, "x"));
     }
 
+    [Integration]
     [Fact]
     public void A_folder_every_user_may_write_to_is_refused()
     {
@@ -219,6 +225,7 @@ public sealed class StagingFolderTests : IDisposable
         AssertStaging("StagingFolderOpen", () => _staging.WriteKubeadmConfig(Infra0, "x"));
     }
 
+    [Integration]
     [Theory]
     [InlineData("65534:0", "755", "StagingFolderOfOther")]
     [InlineData("0:65534", "775", "StagingFolderOfGroup")]
@@ -236,6 +243,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.Equal(errorId, (error as EtcdStagingException)?.ErrorId);
     }
 
+    [Integration]
     [Fact]
     public void A_place_that_cannot_be_written_is_named()
     {
@@ -259,7 +267,7 @@ public sealed class StagingFolderTests : IDisposable
     }
 
     private List<string> Files()
-        => [.. Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(_staging.Path, f)).Order(StringComparer.Ordinal)];
+        => [.. Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(_staging.Path, f).Replace('\\', '/')).Order(StringComparer.Ordinal)];
 
     private async Task Fill()
     {

@@ -8,7 +8,6 @@ using EtcdHa.Core.Tests.Runs;
 namespace EtcdHa.Core.Tests.Staging;
 
 /// <summary>The staging folder's lock and journal.</summary>
-[Collection(KubeletPort.Users)]
 public sealed class WorkstationJournalTests
 {
     private static readonly DateTimeOffset At = new(2026, 11, 26, 10, 42, 27, TimeSpan.Zero);
@@ -28,6 +27,7 @@ public sealed class WorkstationJournalTests
         Assert.True(StagingLock.IsHeld(folder["staging"]));
     }
 
+    [Integration]
     [Fact]
     public void A_place_that_cannot_be_written_is_not_another_process()
     {
@@ -99,6 +99,7 @@ public sealed class WorkstationJournalTests
         }
     }
 
+    [Integration]
     [Fact]
     public async Task A_run_is_written_step_by_step_and_one_that_changes_nothing_is_not()
     {
@@ -127,6 +128,7 @@ public sealed class WorkstationJournalTests
         Assert.Equal(text, await File.ReadAllTextAsync(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken));
     }
 
+    [Integration]
     [Fact]
     public async Task Fault24_a_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_reached()
     {

@@ -55,7 +55,7 @@ internal static class AnyTopology
     /// <summary>A property of every such topology. The numbers are fixed, so that a failure comes again; FsCheck shows the topology.</summary>
     public static void Check(string version, string api, Action<EtcdTopology> property) =>
         FsCheck.Check.One(
-            Config.QuickThrowOnFailure.WithMaxTest(20).WithReplay(20261124UL, 2 * (ulong)(version.Length + api.Length) + 1),
+            Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(20)).WithReplay(20261124UL, 2 * (ulong)(version.Length + api.Length) + 1),
             Prop.ForAll(Valid(version, api).ToArbitrary(), property));
 
     /// <summary>Topologies that keep every rule, in canonical form.</summary>

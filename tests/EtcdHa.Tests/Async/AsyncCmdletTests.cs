@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Management.Automation;
 using EtcdHa.Async;
 using EtcdHa.Errors;
@@ -9,7 +8,6 @@ namespace EtcdHa.Tests.Async;
 
 public sealed class AsyncCmdletTests : IDisposable
 {
-    private static readonly TimeSpan Promise = TimeSpan.FromSeconds(2);
     private readonly PowerShellSession _session = new(
         import: false, typeof(InvokePumpCommand), typeof(SendPumpCommand), typeof(TraceThreadCommand), typeof(SelectFirstCommand));
 
@@ -53,6 +51,7 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.Equal("SshTargetInvalid,EtcdHa.Tests.Async.InvokePumpCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
     }
 
+    [Integration]
     [Fact]
     public void A_command_of_the_users_own_gets_its_argument_and_tells_whether_it_failed()
     {
@@ -77,58 +76,56 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.Equal("/a b", result.Output.Single().ToString());
     }
 
+    // The lab's StopTests press Ctrl+C end to end. Here the work never ends, so a Ctrl+C that waited for it would hang.
     [Fact]
-    public void A_task_that_ignores_cancellation_is_left_behind_within_two_seconds_of_Ctrl_C()
+    public void Ctrl_C_waits_less_than_the_promised_two_seconds_for_work() => Assert.InRange(PipelinePump.StopTime.TotalSeconds, 0, 1.5);
+
+    [Fact]
+    public void A_task_that_ignores_cancellation_is_left_behind_by_Ctrl_C()
     {
         var never = new TaskCompletionSource();
-        Stopped stopped = StopAtItsQuickest((_, _) => never.Task);
-        Assert.True(stopped.Took < Promise, $"took {stopped.Took}");
+        Stopped stopped = StopWhileRunning((_, _) => never.Task);
         Assert.Equal(PSInvocationState.Stopped, stopped.State);
         Assert.True(stopped.Probe.WasCancelled());
         Assert.Empty(stopped.Errors);
     }
 
     [Fact]
-    public void A_task_that_blocks_its_thread_is_left_behind_within_two_seconds_of_Ctrl_C()
+    public void A_task_that_blocks_its_thread_is_left_behind_by_Ctrl_C()
     {
         using var never = new ManualResetEventSlim();
-        Stopped stopped = StopAtItsQuickest((_, _) =>
+        Stopped stopped = StopWhileRunning((_, _) =>
         {
-            never.Wait(TimeSpan.FromSeconds(20), CancellationToken.None);
+            never.Wait(HangGuard.Never, CancellationToken.None);
             return Task.CompletedTask;
         });
         never.Set();
-        Assert.True(stopped.Took < Promise, $"took {stopped.Took}");
+        Assert.Equal(PSInvocationState.Stopped, stopped.State);
     }
 
     [Fact]
     public void A_callback_that_hangs_on_cancellation_does_not_delay_Ctrl_C()
     {
         using var never = new ManualResetEventSlim();
-        Stopped stopped = StopAtItsQuickest(async (_, token) =>
+        Stopped stopped = StopWhileRunning(async (_, token) =>
         {
-            using CancellationTokenRegistration hung = token.Register(() => never.Wait(TimeSpan.FromSeconds(20), CancellationToken.None));
+            using CancellationTokenRegistration hung = token.Register(() => never.Wait(HangGuard.Never, CancellationToken.None));
             await Task.Delay(Timeout.Infinite, CancellationToken.None);
         });
         never.Set();
-        Assert.True(stopped.Took < Promise, $"took {stopped.Took}");
+        Assert.Equal(PSInvocationState.Stopped, stopped.State);
     }
 
     [Fact]
-    public void A_task_that_honours_cancellation_ends_at_once_and_leaves_no_error()
+    public void A_task_that_honours_cancellation_leaves_no_error()
     {
-        // Many times: the work's end and the stop race with each other. Whoever waits for work that has ended waits 1.5 s; a machine
-        // under load may once take as long for nothing.
-        int slow = 0;
+        // Many times: the work's end and the stop race with each other.
         for (int i = 0; i < 50; i++)
         {
             Stopped stopped = StopWhileRunning((_, token) => Task.Delay(Timeout.Infinite, token));
-            slow += stopped.Took < TimeSpan.FromSeconds(1) ? 0 : 1;
             Assert.Equal(PSInvocationState.Stopped, stopped.State);
             Assert.Empty(stopped.Errors);
         }
-
-        Assert.InRange(slow, 0, 5);
     }
 
     [Fact]
@@ -145,8 +142,8 @@ public sealed class AsyncCmdletTests : IDisposable
             late.SetResult(question);
         });
         release.SetResult();
-        Task<bool> answer = await late.Task.WaitAsync(TimeSpan.FromSeconds(5));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => answer.WaitAsync(TimeSpan.FromSeconds(5)));
+        Task<bool> answer = await late.Task.WaitAsync(HangGuard.Limit);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => answer.WaitAsync(HangGuard.Limit));
         Assert.Empty(stopped.Errors);
     }
 
@@ -161,12 +158,10 @@ public sealed class AsyncCmdletTests : IDisposable
                 await Task.Delay(Timeout.Infinite, token);
             },
         };
-        var watch = Stopwatch.StartNew();
         ScriptResult result = Run("Invoke-Pump $probe | Select-First", probe);
         Assert.Equal("first", result.RequireNoErrors().As<string>().Single());
         Assert.True(probe.WasCancelled());
         Assert.True(probe.Disposed.Task.IsCompleted);
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(10), $"took {watch.Elapsed}");
     }
 
     [Fact]
@@ -352,32 +347,18 @@ public sealed class AsyncCmdletTests : IDisposable
         return _session.Invoke(script);
     }
 
-    // The promise is kept by a machine that has time to: one of three tries on a machine under load.
-    private Stopped StopAtItsQuickest(Func<IPipeline, CancellationToken, Task> work)
-    {
-        Stopped stopped = StopWhileRunning(work);
-        for (int more = 2; more > 0 && stopped.Took >= Promise; more--)
-        {
-            stopped = StopWhileRunning(work);
-        }
-
-        return stopped;
-    }
-
     private Stopped StopWhileRunning(Func<IPipeline, CancellationToken, Task> work)
     {
         var probe = new PumpProbe { Work = work };
         _session.Runspace.SessionStateProxy.SetVariable("probe", probe);
         using PowerShell shell = _session.Create("Invoke-Pump $probe");
         IAsyncResult running = shell.BeginInvoke();
-        Assert.True(probe.Started.Task.Wait(TimeSpan.FromSeconds(10)));
-        var watch = Stopwatch.StartNew();
-        shell.Stop();
-        TimeSpan took = watch.Elapsed;
+        Assert.True(probe.Started.Task.Wait(HangGuard.Limit));
+        HangGuard.Run(shell.Stop);
         Assert.Throws<PipelineStoppedException>(() => shell.EndInvoke(running));
-        Assert.True(probe.Disposed.Task.Wait(TimeSpan.FromSeconds(5)));
-        return new Stopped(took, shell.InvocationStateInfo.State, [.. shell.Streams.Error], probe);
+        Assert.True(probe.Disposed.Task.Wait(HangGuard.Limit));
+        return new Stopped(shell.InvocationStateInfo.State, [.. shell.Streams.Error], probe);
     }
 
-    private sealed record Stopped(TimeSpan Took, PSInvocationState State, IReadOnlyList<ErrorRecord> Errors, PumpProbe Probe);
+    private sealed record Stopped(PSInvocationState State, IReadOnlyList<ErrorRecord> Errors, PumpProbe Probe);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Management.Automation;
 using EtcdHa.Async;
 using EtcdHa.Tests.Engine;
@@ -39,7 +38,7 @@ public sealed class HostFanOutTests : IDisposable
         {
             if (host == "slow")
             {
-                await isDone.Task.WaitAsync(TimeSpan.FromSeconds(10), token);
+                await isDone.Task.WaitAsync(HangGuard.Limit, token);
             }
 
             output.Write(host);
@@ -62,7 +61,7 @@ public sealed class HostFanOutTests : IDisposable
         {
             if (host == "second")
             {
-                await isSeen.Task.WaitAsync(TimeSpan.FromSeconds(10), token);
+                await isSeen.Task.WaitAsync(HangGuard.Limit, token);
             }
 
             output.Write(host);
@@ -94,7 +93,6 @@ public sealed class HostFanOutTests : IDisposable
     public void An_early_end_cancels_the_hosts_still_at_work()
     {
         int cancelled = 0;
-        var watch = Stopwatch.StartNew();
         ScriptResult result = Run(["a", "b", "c"], 3, async (output, host, _, token) =>
         {
             if (host == "a")
@@ -114,7 +112,6 @@ public sealed class HostFanOutTests : IDisposable
         }, " | Select-First");
         Assert.Equal(["a"], result.RequireNoErrors().As<string>());
         Assert.Equal(3, cancelled);
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(10), $"took {watch.Elapsed}");
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class PumpProbe
     public TaskCompletionSource Disposed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The token's callbacks run beside the command's end.
-    public bool WasCancelled() => SpinWait.SpinUntil(() => Cancelled.Task.IsCompleted, TimeSpan.FromSeconds(10));
+    public bool WasCancelled() => SpinWait.SpinUntil(() => Cancelled.Task.IsCompleted, HangGuard.Limit);
 }
 
 /// <summary>A cmdlet that runs what the test gives it.</summary>

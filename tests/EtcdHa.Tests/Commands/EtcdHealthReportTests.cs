@@ -39,6 +39,7 @@ public sealed class EtcdHealthReportTests : CommandTest
             string.Concat(Session.Host.Lines.Skip(before)).Replace(" ", "", StringComparison.Ordinal).Replace("\n", "", StringComparison.Ordinal));
     }
 
+    [Integration]
     [Fact]
     public void A_script_prints_and_ends_as_etcdctl_does()
     {

@@ -103,7 +103,7 @@ public sealed class LocalStepsTests : CommandTest
         IReadOnlyList<string> before = Folder.Tree();
         ErrorRecord error = Refusal("New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingFolderForeign", "NewEtcdKubeadmConfig");
         Assert.Contains(Folder["etcd-staging"], error.ErrorDetails.Message, StringComparison.Ordinal);
-        Refusal("New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology -WarningAction Ignore | Restore-EtcdCluster -FromMember infra0 -ClusterName infra0 -Confirm:$false", "StagingFolderForeign", "RestoreEtcdCluster");
+        Refusal("New-EtcdMember infra0 10.0.1.6 -SshTarget 127.0.0.1:1 | New-EtcdTopology -WarningAction Ignore | Restore-EtcdCluster -FromMember infra0 -ClusterName infra0 -Confirm:$false", "StagingFolderForeign", "RestoreEtcdCluster");
         Assert.Equal(before, Folder.Tree());
     }
 
@@ -278,6 +278,6 @@ public sealed class LocalStepsTests : CommandTest
     private string[] Files() =>
     [
         .. Directory.EnumerateFiles(Folder["etcd-staging"], "*", SearchOption.AllDirectories)
-            .Select(f => Path.GetRelativePath(Folder["etcd-staging"], f)).Order(StringComparer.Ordinal),
+            .Select(f => Path.GetRelativePath(Folder["etcd-staging"], f).Replace('\\', '/')).Order(StringComparer.Ordinal),
     ];
 }

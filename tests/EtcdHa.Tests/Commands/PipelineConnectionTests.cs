@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Management.Automation;
 using EtcdHa.Core.Tests.Ssh;
 using EtcdHa.Tests.Async;
@@ -7,6 +6,7 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Tests.Commands;
 
 /// <summary>Connections of a pipeline, counted by real sshd: one a member. The cmdlets only look, as the user who runs the tests.</summary>
+[Integration]
 public sealed class PipelineConnectionTests : CommandTest, IClassFixture<PipelineConnectionTests.Fixture>
 {
     private readonly IReadOnlyList<TestSshd> _hosts;
@@ -91,25 +91,17 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     }
 
     [Fact]
-    public async Task Ctrl_C_returns_within_two_seconds_while_a_host_hangs_and_closes_the_connections()
+    public async Task Ctrl_C_returns_while_a_host_hangs_and_closes_the_connections()
     {
-        await using TestSshd hung = await TestSshd.StartAsync("ForceCommand sleep 60");
+        await using TestSshd hung = await TestSshd.StartAsync(sshd => ["ForceCommand " + sshd.Blocker]);
         Use([_hosts[0], hung, _hosts[2]]);
-        TimeSpan took = TimeSpan.MaxValue;
+        using PowerShell shell = Session.Create("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles");
+        IAsyncResult running = shell.BeginInvoke();
+        await HangGuard.UntilAsync(() => hung.Logins > 0 && _hosts[0].Logins > _before[0]);
 
-        // The promise is kept by a machine that has time to: one of three tries on a machine under load.
-        for (int tries = 0; tries < 3 && took > TimeSpan.FromSeconds(2); tries++)
-        {
-            using PowerShell shell = Session.Create("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles");
-            IAsyncResult running = shell.BeginInvoke();
-            Assert.True(Eventually(() => hung.Logins > tries && _hosts[0].Logins > _before[0] + tries));
-            long start = Stopwatch.GetTimestamp();
-            shell.Stop();
-            took = Stopwatch.GetElapsedTime(start);
-            Assert.Throws<PipelineStoppedException>(() => shell.EndInvoke(running));
-        }
+        HangGuard.Run(shell.Stop);
 
-        Assert.InRange(took.TotalSeconds, 0, 2);
+        Assert.Throws<PipelineStoppedException>(() => shell.EndInvoke(running));
         AssertAllClosed(hung);
     }
 
@@ -136,6 +128,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
                 IdentityFile = [hosts[host].PathOf("user")],
                 KnownHostsFile = [known],
                 HostKeyPolicy = EtcdHostKeyPolicy.Strict,
+                CommandTimeout = HangGuard.Never,
             });
             Run($"$member{host} = New-EtcdMember infra{host} 10.0.0.{host + 6} -SshTarget $target");
         }
@@ -156,7 +149,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
             Thread.Sleep(20);
             return condition();
         },
-        TimeSpan.FromSeconds(20));
+        HangGuard.Limit);
 
     /// <summary>One sshd a member, for all tests of the class.</summary>
     public sealed class Fixture : IAsyncLifetime

@@ -71,7 +71,7 @@ public sealed class RecordedSettingsTests : CommandTest
     [InlineData("Test-EtcdExternalConfig")]
     [InlineData("Update-EtcdExternalConfig")]
     public void A_command_for_the_control_plane_refuses_a_topology_without_one(string command)
-        => Refusal($"{Topology} | {command}", "ControlPlaneNotListed", command.Replace("-", "", StringComparison.Ordinal));
+        => Refusal($"{WithoutSsh} | {command}", "ControlPlaneNotListed", command.Replace("-", "", StringComparison.Ordinal));
 
     [Fact]
     public void Another_certificates_directory_for_some_control_plane_hosts_is_refused() => Refusal(
@@ -82,7 +82,7 @@ public sealed class RecordedSettingsTests : CommandTest
     [InlineData("Register-EtcdBackupSchedule")]
     [InlineData("Unregister-EtcdBackupSchedule")]
     public void The_schedule_is_not_changed_for_some_members_only(string command)
-        => Refusal($"{Topology} | {command} -Member infra0", "ClusterNotWhole", command.Replace("-", "", StringComparison.Ordinal));
+        => Refusal($"{WithoutSsh} | {command} -Member infra0", "ClusterNotWhole", command.Replace("-", "", StringComparison.Ordinal));
 
     [Fact]
     public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()

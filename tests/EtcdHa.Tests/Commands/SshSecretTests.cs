@@ -4,6 +4,7 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Tests.Commands;
 
 /// <summary>Passphrases, passwords and keys: asked for once, used against a real sshd, and never shown, whatever the streams show.</summary>
+[Integration]
 public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.Fixture>
 {
     private const string Passphrase = "kEypassphr4se";

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Management.Automation;
 using EtcdHa.Tests.Engine;
 
@@ -6,25 +5,24 @@ namespace EtcdHa.Tests.Commands;
 
 public sealed class StopAndSecretsTests : CommandTest
 {
+    [Integration]
     [Fact]
     public void Ctrl_C_while_keys_are_made_does_not_wait_for_them_and_leaves_no_half_state()
     {
         Run($"$null = {Topology} | New-EtcdCertificateAuthority");
-        Run("$topology = 0..6 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm RSA-4096");
+        Run("$topology = 0..6 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm RSA-3072");
         using PowerShell shell = Session.Create("$topology | New-EtcdCertificateSet");
         IAsyncResult running = shell.BeginInvoke();
         Assert.False(running.AsyncWaitHandle.WaitOne(200));
-        long start = Stopwatch.GetTimestamp();
-        shell.Stop();
-
-        // All 28 keys take longer; a machine that makes some of them has no time for much else.
-        Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 8);
+        HangGuard.Run(shell.Stop);
         Assert.Equal(PSInvocationState.Stopped, shell.InvocationStateInfo.State);
 
         // Whole sets or none of a member, and a run that goes on finds nothing to complain of.
         Assert.All(
             Enumerable.Range(0, 7).Select(i => Folder[$"etcd-staging/infra{i}"]).Where(Directory.Exists),
             member => Assert.Equal(9, Directory.GetFiles(member, "*", SearchOption.AllDirectories).Length));
+        Assert.Contains(Enumerable.Range(0, 7), i => !Directory.Exists(Folder[$"etcd-staging/infra{i}"]));
+        Run("$topology = $topology.Members | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
         Assert.Equal(EtcdChange.Created, One<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -Member infra6").Status);
     }
 

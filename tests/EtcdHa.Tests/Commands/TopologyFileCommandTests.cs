@@ -101,6 +101,7 @@ public sealed class TopologyFileCommandTests : CommandTest
         Run($"{Topology} | Export-EtcdTopology ./open/etcd.yaml");
     }
 
+    [Integration]
     [Fact]
     public void A_link_to_the_file_stays_a_link()
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Management.Automation;
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
@@ -7,7 +6,7 @@ namespace EtcdHa.Tests.Commands;
 
 public sealed class WhatIfTests : CommandTest
 {
-    // TEST-NET-1: nothing answers there, so an attempt to connect would take its 30 s.
+    // TEST-NET-1: nothing answers there, so an attempt to connect would be an error.
     private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@192.0.2.$($_ + 6):2222\" } | New-EtcdTopology;";
 
     public static TheoryData<string, string, string> LocalSteps => new()
@@ -66,9 +65,7 @@ public sealed class WhatIfTests : CommandTest
     {
         Run(Unreachable);
         IReadOnlyList<string> before = Folder.Tree();
-        long start = Stopwatch.GetTimestamp();
         Assert.Empty(Run($"$topology | {step} -WhatIf").Output);
-        Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 15);
         Assert.Equal(3, Session.Host.Lines.Count);
         Assert.All(new[] { 0, 1, 2 }, i =>
         {

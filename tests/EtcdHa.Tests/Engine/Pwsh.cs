@@ -15,6 +15,8 @@ internal static class Pwsh
 
     public static Process Start(params string[] arguments)
     {
+        Tier.RequireIntegration();
+
         // A test run in the background has Ctrl+C ignored, and its children would inherit that: env undoes it.
         string[] command = [.. OperatingSystem.IsLinux() ? ["/usr/bin/env", "--default-signal=INT", "dotnet"] : (string[])["dotnet"], "exec", Dll, "-NoProfile", .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..])

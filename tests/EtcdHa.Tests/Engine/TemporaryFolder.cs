@@ -7,7 +7,7 @@ internal sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("etcdha-").FullName;
 
-    public string this[string relative] => System.IO.Path.Combine(Path, relative);
+    public string this[string relative] => System.IO.Path.Combine(Path, relative.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
     /// <summary>Every file and folder below, with its content's hash: equal before and after means nothing was written.</summary>
     public IReadOnlyList<string> Tree() =>
@@ -27,8 +27,8 @@ internal sealed class TemporaryFolder : IDisposable
     /// <summary>A private key that only its owner can read, as ssh wants it.</summary>
     public void WriteIdentity(string relative)
     {
-        using var key = RSA.Create(2048);
-        Write(relative, key.ExportRSAPrivateKeyPem());
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        Write(relative, key.ExportECPrivateKeyPem());
         if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(this[relative], UnixFileMode.UserRead | UnixFileMode.UserWrite);

@@ -7,6 +7,7 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Tests.Examples;
 
 /// <summary>The scripts of examples/ as a scheduler or an operator runs them: a process with an exit code, which Ctrl+C ends.</summary>
+[Integration]
 public sealed class ExampleTests : CommandTest
 {
     [Theory]

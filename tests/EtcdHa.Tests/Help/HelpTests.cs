@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Management.Automation;
 using System.Management.Automation.Language;
 using EtcdHa.Commands;
@@ -8,6 +9,9 @@ namespace EtcdHa.Tests.Help;
 
 public sealed class HelpTests : IDisposable
 {
+    // Get-Help is slow, and several tests read the help of every cmdlet.
+    private static readonly ConcurrentDictionary<string, PSObject> HelpOf = new();
+
     private readonly PowerShellSession _session = new();
 
     public void Dispose() => _session.Dispose();
@@ -92,6 +96,7 @@ public sealed class HelpTests : IDisposable
             Assert.Equal(file.Value, File.ReadAllText(Path.Combine(BuiltModule.Root, "en-US", file.Key))));
     }
 
+    [Integration]
     [Theory]
     [InlineData("about_EtcdHa")]
     [InlineData("about_EtcdHa_Errors")]
@@ -132,7 +137,8 @@ public sealed class HelpTests : IDisposable
     private IReadOnlyList<CmdletInfo> Cmdlets() =>
         [.. _session.Invoke("Get-Command -Module EtcdHa").RequireNoErrors().As<CmdletInfo>()];
 
-    private PSObject Help(string name) => _session.Invoke($"Get-Help {name} -Full").RequireNoErrors().Output.Single();
+    private PSObject Help(string name)
+        => HelpOf.GetOrAdd(name, _ => _session.Invoke($"Get-Help {name} -Full").RequireNoErrors().Output.Single());
 
     private static object? Property(object item, string name) => PSObject.AsPSObject(item).Properties[name]?.Value;
 

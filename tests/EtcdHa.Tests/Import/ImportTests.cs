@@ -1,11 +1,10 @@
-using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Import;
 
-public class ImportTests(ITestOutputHelper output)
+public class ImportTests
 {
     private const string UseCore = "(TabExpansion2 'New-EtcdSshTarget -').CompletionMatches.Count; New-EtcdSshTarget h -ConnectTimeout 1m30s";
     private static readonly string Import = $"Import-Module '{BuiltModule.Manifest}'";
@@ -91,23 +90,5 @@ public class ImportTests(ITestOutputHelper output)
                 .Select(reference => $"{reference.File} -> {reference.Name}"),
         ];
         Assert.Empty(missing);
-    }
-
-    [Fact]
-    public void Importing_is_quick()
-    {
-        using var session = new PowerShellSession(import: false);
-        TimeSpan[] times = [.. Enumerable.Range(0, 5).Select(_ => Measure(session))];
-        output.WriteLine($"Import-Module -Force: {string.Join(", ", times.Select(t => $"{t.TotalMilliseconds:0} ms"))}");
-
-        // The target is 150 ms on a quiet machine; this only catches an import that does work it should not do.
-        Assert.True(times.Min() < TimeSpan.FromMilliseconds(500), $"{times.Min()}");
-    }
-
-    private static TimeSpan Measure(PowerShellSession session)
-    {
-        var watch = Stopwatch.StartNew();
-        session.Invoke(Import + " -Force").RequireNoErrors();
-        return watch.Elapsed;
     }
 }

@@ -11,7 +11,7 @@ using EtcdHa.Core.Tests.Pki;
 namespace EtcdHa.Core.Tests.Hosts.Certificates;
 
 /// <summary>Certificates in the files of a real shell's host, and as a real etcd serves them.</summary>
-[Collection(KubeletPort.Users)]
+[Integration]
 public sealed class CertificateLookTests : IDisposable
 {
     private const string Pki = "/etc/kubernetes/pki/";
@@ -63,9 +63,8 @@ public sealed class CertificateLookTests : IDisposable
     [InlineData(false)]
     public async Task The_files_are_those_that_etcd_runs_with_and_no_key_leaves_the_host(bool directFirst)
     {
-        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, isForHosts: true);
         await using TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([etcd.ProcessId(0)]);
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
         string key = File.ReadAllText(etcd.PathOf("server0.key")) + "\n";
         File.WriteAllText(etcd.PathOf("server0.crt"), key + File.ReadAllText(etcd.PathOf("server0.crt")) + "\n" + key);
 
@@ -201,7 +200,6 @@ public sealed class CertificateLookTests : IDisposable
     private async Task<TestHost> HostAsync(string address)
     {
         TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([]);
         host.Write(Pki + "etcd/ca.crt", _ca.Pem);
         foreach (CertificateProfile profile in KubeadmCertificates.LeavesOf(TopologyOf(address), new("infra0", address)))
         {

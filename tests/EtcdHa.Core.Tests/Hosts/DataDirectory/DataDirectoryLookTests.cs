@@ -7,6 +7,7 @@ public sealed class DataDirectoryLookTests
 {
     public static TheoryData<string> Shells => ["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/busybox"];
 
+    [Integration]
     [Theory]
     [MemberData(nameof(Shells))]
     public async Task A_data_directory_is_absent_or_empty_or_a_members_and_the_look_changes_nothing(string shell)
@@ -25,6 +26,7 @@ public sealed class DataDirectoryLookTests
         Assert.Equal(before, host.Snapshot());
     }
 
+    [Integration]
     [Fact]
     public async Task A_log_that_a_power_cut_left_empty_has_an_older_one_before_it()
     {
@@ -41,6 +43,7 @@ public sealed class DataDirectoryLookTests
         Assert.Null((await LookAsync(host)).Metadata);
     }
 
+    [Integration]
     [Fact]
     public async Task The_log_is_looked_for_where_an_extra_argument_puts_it()
     {

@@ -6,6 +6,7 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts.DataDirectory;
 
 /// <summary>Data that lies where a member is to be started.</summary>
+[Integration]
 public sealed class StaleDataTests
 {
     // Other etcd processes of this machine do not use it.
@@ -77,15 +78,13 @@ public sealed class StaleDataTests
     {
         await using TestHost host = await WithDataAsync();
         host.Write(Data + "/member/snap/db", "db");
-        using var holder = System.Diagnostics.Process.Start("flock", [host[Data + "/member/snap/db"], "sleep", "60"]);
-        await Task.Delay(500, TestContext.Current.CancellationToken);
+        using HostProcess holder = await host.LockAsync(Data + "/member/snap/db");
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Another, EtcdStaleData.MoveAside));
 
         Assert.Equal("DataDirectoryInUse", error.ErrorId);
         Assert.True(Directory.Exists(host[Data + "/member"]));
         Assert.False(File.Exists(host[MemberSteps.ManifestPath]));
-        holder.Kill(entireProcessTree: true);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ namespace EtcdHa.Core.Tests.Hosts.DataDirectory;
 
 public sealed class WalMetadataTests
 {
+    [Integration]
     [Fact]
     public async Task The_log_of_a_real_member_tells_the_ids_the_member_answers_with()
     {

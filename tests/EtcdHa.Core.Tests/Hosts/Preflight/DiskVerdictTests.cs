@@ -1,5 +1,6 @@
 namespace EtcdHa.Core.Tests.Hosts.Preflight;
 
+[Integration]
 public sealed class DiskVerdictTests : PreflightTest
 {
     [Theory]

@@ -6,6 +6,7 @@ using EtcdHa.Core.Tests.Pki;
 namespace EtcdHa.Core.Tests.Hosts.Preflight;
 
 /// <summary>One host, and every fault of it that can be made here for real.</summary>
+[Integration]
 public sealed class HostPreflightTests : PreflightTest
 {
     public static TheoryData<string> Shells => ["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/busybox"];
@@ -75,18 +76,21 @@ public sealed class HostPreflightTests : PreflightTest
     [MemberData(nameof(Shells))]
     public async Task Fault17_A_port_in_use_names_the_process_and_is_left_alone(string shell)
     {
+        Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync(shell);
         EtcdTopology cluster = NewCluster();
-        using var listener = new TcpListener(IPAddress.Any, cluster.PeerPort);
-        listener.Start();
+
+        // The listener exits at the first connection.
+        using HostProcess listener = host.Start("env", "SYSTEMD_LOG_LEVEL=err", "systemd-socket-activate", "-l", $"0.0.0.0:{cluster.PeerPort}", "true");
+        await HangGuard.UntilAsync(() => File.ReadAllText("/proc/net/tcp").Contains($"00000000:{cluster.PeerPort:X4} 00000000:0000 0A", StringComparison.Ordinal));
 
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.Port);
 
         EtcdHostCheck held = Assert.Single(rows, r => r.Severity == EtcdCheckSeverity.Error);
         Assert.Contains($"the peer port {cluster.PeerPort} is held by ", held.Finding, StringComparison.Ordinal);
-        Assert.Contains($"(process {Environment.ProcessId}", held.Finding, StringComparison.Ordinal);
-        Assert.Equal(Environment.ProcessId, held.Value);
-        Assert.False(listener.Pending());
+        Assert.Contains($"(process {listener.Id}", held.Finding, StringComparison.Ordinal);
+        Assert.Equal(listener.Id, held.Value);
+        Assert.False(listener.HasExited);
         Assert.False(Listens(cluster.Members[0].Address, cluster.ClientPort), "the listener on the other port is still there");
     }
 

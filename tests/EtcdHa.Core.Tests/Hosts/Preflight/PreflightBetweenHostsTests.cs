@@ -3,6 +3,7 @@ using EtcdHa.Core.Hosts.Preflight;
 namespace EtcdHa.Core.Tests.Hosts.Preflight;
 
 /// <summary>Two hosts: what one has does not hide what the other has, and real connections between them.</summary>
+[Integration]
 public sealed class PreflightBetweenHostsTests : PreflightTest
 {
     [Theory]

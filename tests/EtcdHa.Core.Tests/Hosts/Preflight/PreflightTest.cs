@@ -12,6 +12,8 @@ public abstract class PreflightTest
 {
     private protected static readonly ExpectedFiles NoStaging = new(null, true, null, null, new Dictionary<string, StagedKey>());
 
+    private static int _ports = RandomNumberGenerator.GetInt32(3000);
+
     /// <summary>Two members at loopback addresses, with ports nobody uses.</summary>
     private protected static EtcdTopology NewCluster()
     {
@@ -56,6 +58,6 @@ public abstract class PreflightTest
         }
     }
 
-    // Outside of the range the system gives to connections.
-    private static int FreePort() => RandomNumberGenerator.GetInt32(3000, 9000) * 3 + 2000;
+    // Three ports that no other test gets, below those of TestSshd and of outgoing connections.
+    private static int FreePort() => 11_000 + (Interlocked.Increment(ref _ports) % 3000 * 3);
 }

@@ -5,6 +5,7 @@ using EtcdHa.Core.Tests.Pki;
 namespace EtcdHa.Core.Tests.Hosts.Preflight;
 
 /// <summary>The listener's life, apart from the check it serves.</summary>
+[Integration]
 public sealed class TemporaryListenerTests : PreflightTest
 {
     [Theory]
@@ -47,10 +48,7 @@ public sealed class TemporaryListenerTests : PreflightTest
         Assert.Contains("timeout 45 ", script, StringComparison.Ordinal);
 
         await RunAsync(host, script.Replace("timeout 45 ", "timeout 1 ", StringComparison.Ordinal));
-        for (int i = 0; i < 100 && Listens("127.0.0.9", TemporaryListener.Ports(subject)[0]); i++)
-        {
-            await Task.Delay(100, TestContext.Current.CancellationToken);
-        }
+        await HangGuard.UntilAsync(() => !Listens("127.0.0.9", TemporaryListener.Ports(subject)[0]));
 
         Assert.Contains("listener-was|ended", await RunAsync(host, TemporaryListener.StopScript(marker)), StringComparison.Ordinal);
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Core.Hosts.Removal;
 using EtcdHa.Core.Hosts.Scheduling;
 using EtcdHa.Core.Kubelet;
@@ -8,11 +7,12 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts.Removal;
 
 /// <summary>A member really taken off a host made of this machine's own shell.</summary>
+[Integration]
 public sealed class MemberRemoverTests
 {
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
 
-    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Wait = HangGuard.Limit;
 
     // Directory and ports of its own: another test's etcd at the usual ones would count as this member's.
     private readonly EtcdTopology _topology =
@@ -27,7 +27,7 @@ public sealed class MemberRemoverTests
     public async Task Everything_of_a_member_goes_aside_and_nothing_is_lost_and_a_second_run_finds_nothing(string shell)
     {
         await using TestHost host = await BuiltAsync(shell);
-        using Process etcd = Etcd(host, endsWithManifest: true);
+        using HostProcess etcd = Etcd(host, endsWithManifest: true);
         string[] contents = Contents(host);
 
         EtcdMemberRemoval first = await RemoveAsync(host);
@@ -120,7 +120,7 @@ public sealed class MemberRemoverTests
     {
         await using TestHost host = await BuiltAsync();
         host.Unit(active: "inactive", sub: "dead");
-        using Process etcd = Etcd(host, endsWithManifest: false);
+        using HostProcess etcd = Etcd(host, endsWithManifest: false);
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)));
 
@@ -129,8 +129,7 @@ public sealed class MemberRemoverTests
         Assert.Equal("manifest", host.Read(Manifest));
         Assert.True(File.Exists(host["/etc/kubernetes/pki/etcd/server.key"]));
         Assert.True(File.Exists(host[_topology.DataDirectory + "/member/wal/0.wal"]));
-        etcd.Kill(entireProcessTree: true);
-        await etcd.WaitForExitAsync(TestContext.Current.CancellationToken);
+        etcd.Kill();
 
         EtcdMemberRemoval removal = await RemoveAsync(host);
         Assert.Equal((false, EtcdChange.MovedAside), (removal.WasRunning, removal.Status));
@@ -141,12 +140,9 @@ public sealed class MemberRemoverTests
     public async Task Data_whose_database_is_locked_is_in_use_whatever_the_process_is_called()
     {
         await using TestHost host = await BuiltAsync();
-        using Process holder = Process.Start(new ProcessStartInfo("flock", [host[_topology.DataDirectory + "/member/snap/db"], "sleep", "60"]))!;
-        await Task.Delay(500, TestContext.Current.CancellationToken);
+        using HostProcess holder = await host.LockAsync(_topology.DataDirectory + "/member/snap/db");
 
         Assert.Equal("EtcdStillRuns", (await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)))).ErrorId);
-
-        holder.Kill(entireProcessTree: true);
     }
 
     [Fact]
@@ -187,14 +183,11 @@ public sealed class MemberRemoverTests
     }
 
     // A process that is called etcd and has its arguments.
-    private Process Etcd(TestHost host, bool endsWithManifest)
+    private HostProcess Etcd(TestHost host, bool endsWithManifest)
     {
         string program = Path.Combine(host.Root, "etcd");
-        File.WriteAllText(program, $"#!/bin/sh\nwhile {(endsWithManifest ? $"[ -e {host[Manifest]} ]" : "true")}; do sleep 0.2; done\n");
-        TestHost.Run("chmod", "700", program);
-        Process etcd = Process.Start(new ProcessStartInfo(program, ["--data-dir=" + _topology.DataDirectory, "--name=infra0"]))!;
-        host.ShowEtcds([etcd.Id]);
-        return etcd;
+        host.Write(program, $"#!/bin/sh\nwhile {(endsWithManifest ? $"[ -e {host[Manifest]} ]" : "true")}; do sleep 0.2; done\n", "700");
+        return host.Start(program, "--data-dir=" + _topology.DataDirectory, "--name=infra0");
     }
 
     private static string[] Contents(TestHost host) =>

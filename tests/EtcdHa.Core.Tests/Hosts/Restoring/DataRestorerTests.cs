@@ -7,6 +7,7 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts.Restoring;
 
 /// <summary>What a restore does with the files of a host made of this machine's own shell.</summary>
+[Integration]
 public sealed class DataRestorerTests
 {
     private const string Folder = "/var/lib/etcd/restore";
@@ -19,7 +20,6 @@ public sealed class DataRestorerTests
     public async Task New_data_takes_the_place_of_the_old_also_where_the_log_lies_beside_the_database_and_the_member_was_stopped()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([]);
         host.Write("/var/lib/etcd/member/snap/db", "old");
         host.Write("/var/lib/etcd/wal/0.wal", "old");
         host.Write(MemberSteps.StoppedManifestPath, "manifest");

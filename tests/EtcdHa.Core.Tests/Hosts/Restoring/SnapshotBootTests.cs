@@ -8,6 +8,7 @@ using EtcdHa.Core.Tests.Topology;
 namespace EtcdHa.Core.Tests.Hosts.Restoring;
 
 /// <summary>Real snapshots given to an etcd that is started beside a running one, on a host made of this machine's own shell.</summary>
+[Integration]
 public sealed class SnapshotBootTests : IDisposable
 {
     // The oldest: every newer etcd starts with it, too.
@@ -20,9 +21,8 @@ public sealed class SnapshotBootTests : IDisposable
     [Fact]
     public async Task An_etcd_serves_a_snapshot_beside_the_member_and_nothing_of_it_stays()
     {
-        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, isForHosts: true);
         await using TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([etcd.ProcessId(0)]);
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
         string left = Directory.CreateDirectory(host["/var/lib/etcdha/boot.0123"]).FullName;
         Directory.SetLastWriteTimeUtc(left, DateTime.UnixEpoch);
         List<long> told = [];
@@ -43,9 +43,8 @@ public sealed class SnapshotBootTests : IDisposable
     [Fact]
     public async Task What_etcd_does_not_start_with_is_told_in_its_words_and_nothing_of_it_stays()
     {
-        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, isForHosts: true);
         await using TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([etcd.ProcessId(0)]);
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "endpoint-hashkv.json"), _ => { }));
@@ -58,7 +57,8 @@ public sealed class SnapshotBootTests : IDisposable
     [Fact]
     public async Task A_snapshot_with_an_alarm_is_served_whatever_etcdctl_is_told_by_the_environment()
     {
-        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, quotaBytes: 200_000, isForHosts: true);
+        await using TestHost host = await TestHost.CreateAsync();
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, quotaBytes: 200_000, host: host);
         string saved = etcd.PathOf("saved.db");
         foreach (string key in (string[])["a", "b", "c"])
         {
@@ -67,8 +67,6 @@ public sealed class SnapshotBootTests : IDisposable
 
         await etcd.EtcdctlAsync("snapshot", "save", saved);
         Assert.NotEmpty(SnapshotProof.Read(saved, TestContext.Current.CancellationToken).Alarms);
-        await using TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([etcd.ProcessId(0)]);
         host.Around("export ETCDCTL_CERT=/missing.crt ETCDCTL_KEY=/missing.key");
 
         Assert.InRange((await BootAsync(host, etcd, saved, _ => { })).Keys, 1, 3);
@@ -77,9 +75,8 @@ public sealed class SnapshotBootTests : IDisposable
     [Fact]
     public async Task No_program_is_run_of_an_etcd_that_only_names_the_members_directory()
     {
-        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, isForHosts: true);
         await using TestHost host = await TestHost.CreateAsync();
-        host.ShowEtcds([etcd.ProcessId(0)]);
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
         string database = Path.Join(etcd.DataDirectory(0), "member/snap/db");
         File.Move(database, database + ".other");
 

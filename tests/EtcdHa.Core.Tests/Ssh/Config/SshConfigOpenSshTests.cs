@@ -5,6 +5,7 @@ using FsCheck.Fluent;
 namespace EtcdHa.Core.Tests.Ssh.Config;
 
 /// <summary>The reader against ssh itself: <c>ssh -G</c> on the same file.</summary>
+[Integration]
 public sealed class SshConfigOpenSshTests : IDisposable
 {
     private const string Program = "/usr/bin/ssh";
@@ -87,8 +88,12 @@ public sealed class SshConfigOpenSshTests : IDisposable
             {
                 Assert.Throws<EtcdSshConfigException>(() => SshConfigReader.Read(path, null, query, new SshConfigFiles()));
             }
-        }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(200).WithReplay(20261126UL, 5UL));
+        }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(200)).WithReplay(20261126UL, 5UL));
     }
+
+    [Soak]
+    [Fact]
+    public void Many_configurations_are_read_as_ssh_reads_them() => Any_configuration_means_what_it_means_to_ssh_or_is_refused_by_both();
 
     private static IReadOnlyList<EtcdSshTarget> Hops(SshConfig config) =>
         config.First("ProxyJump") is { } value ? SshConfigJump.Parse(value.Text) ?? throw new InvalidOperationException(value.Text) : [];

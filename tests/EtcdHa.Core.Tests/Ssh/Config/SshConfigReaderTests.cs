@@ -4,6 +4,7 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Ssh.Config;
 
+[Integration] // The workstation paths are Unix paths.
 public sealed class SshConfigReaderTests
 {
     private const string Main = "/home/me/.ssh/config";

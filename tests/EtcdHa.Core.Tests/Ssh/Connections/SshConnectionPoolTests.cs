@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Reflection;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Ssh.Connections;
@@ -156,10 +155,8 @@ public sealed class SshConnectionPoolTests
         _connector.Opened.Single().Closing = Task.Delay(Timeout.Infinite, Token);
         _connector.Gate = new TaskCompletionSource();
         Task<ISshTransport> waiting = ConnectAsync(lease, Target with { Port = 2222 });
-        long start = Stopwatch.GetTimestamp();
-        lease.Dispose();
-        Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 5);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(10), Token));
+        HangGuard.Run(lease.Dispose);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.Guarded());
     }
 
     [Fact]

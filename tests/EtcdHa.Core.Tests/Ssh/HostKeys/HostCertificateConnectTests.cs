@@ -6,6 +6,7 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.HostKeys;
 
 /// <summary>Real sshd that present host certificates; ssh itself is asked about each, too.</summary>
+[Integration]
 public sealed class HostCertificateConnectTests
 {
     private readonly SshNetConnector _connector = new();

@@ -11,6 +11,7 @@ using Renci.SshNet.Security;
 namespace EtcdHa.Core.Tests.Ssh.HostKeys;
 
 /// <summary>Host certificates made by ssh-keygen: how they are read, and which of them count.</summary>
+[Integration]
 public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private static readonly DateTimeOffset Now = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);

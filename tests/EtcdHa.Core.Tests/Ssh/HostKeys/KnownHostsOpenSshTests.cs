@@ -9,6 +9,7 @@ using FsCheck.Fluent;
 namespace EtcdHa.Core.Tests.Ssh.HostKeys;
 
 /// <summary>known_hosts as OpenSSH itself reads it: ssh-keygen tells which lines are found, ssh what it makes of a key.</summary>
+[Integration]
 public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private const string Keygen = "/usr/bin/ssh-keygen";
@@ -88,11 +89,15 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
             int[] ours = [.. KnownHostsFile.Parse(path, text).Entries.Where(entry => entry.Matches(name)).Select(entry => entry.Line)];
             lines += theirs.Length;
             return theirs.SequenceEqual(ours).Label($"{name}: ssh-keygen finds {string.Join(',', theirs)}, we {string.Join(',', ours)} in\n{text}");
-        }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(400).WithReplay(20260817UL, 4711UL));
+        }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(400)).WithReplay(20260817UL, 4711UL));
 
         // Else the generator makes nothing that is ever found.
-        Assert.InRange(lines, 200, int.MaxValue);
+        Assert.InRange(lines, Tier.Cases(200), int.MaxValue);
     }
+
+    [Soak]
+    [Fact]
+    public void Many_generated_files_are_read_as_ssh_keygen_reads_them() => Generated_files_are_read_line_by_line_as_ssh_keygen_reads_them();
 
     private static string[] Hashed(TestSshd sshd, string key)
     {

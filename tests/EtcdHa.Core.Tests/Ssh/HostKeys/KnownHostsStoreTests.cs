@@ -41,6 +41,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Equal($"etcd-0 {Wrong}\n", File.ReadAllText(Known));
     }
 
+    [Integration]
     [Fact]
     public void A_link_is_followed_also_to_a_file_that_is_not_there_yet()
     {
@@ -67,6 +68,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Equal([.. before, .. Encoding.UTF8.GetBytes($"\né {Right}\n")], File.ReadAllBytes(Known));
     }
 
+    [Integration]
     [Fact]
     public void A_hashed_name_is_found_again_and_by_ssh_keygen_too()
     {
@@ -81,6 +83,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Contains("found: line 1", TestSshd.Run("/usr/bin/ssh-keygen", "-F", "[etcd-0]:2222", "-f", Known), StringComparison.Ordinal);
     }
 
+    [Integration]
     [Fact]
     public void A_file_that_takes_no_line_is_an_error_and_null_device_forgets()
     {
@@ -92,6 +95,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Append("/dev/null", KnownHostsName.Of("etcd-0", 22), Wrong).Status);
     }
 
+    [Integration]
     [Fact]
     public void A_file_without_end_or_too_long_is_refused_and_one_long_line_is_not()
     {

@@ -7,6 +7,7 @@ using FsCheck.Fluent;
 namespace EtcdHa.Core.Tests.Ssh.HostKeys;
 
 /// <summary>Certificates and key files as ssh-keygen writes them, and damaged in every way.</summary>
+[Integration]
 public sealed class SshCertificateTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-cert-");

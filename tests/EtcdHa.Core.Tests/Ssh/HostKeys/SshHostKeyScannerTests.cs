@@ -6,6 +6,7 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.HostKeys;
 
 /// <summary>Asking a real sshd for its keys without logging in.</summary>
+[Integration]
 public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private readonly SshNetConnector _hops = new();

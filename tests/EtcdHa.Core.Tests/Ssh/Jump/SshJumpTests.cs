@@ -9,11 +9,9 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.Jump;
 
 /// <summary>Reaching hosts through jump hosts, each a real sshd with keys of its own.</summary>
+[Integration]
 public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixture<SshJumpTests.Chain>, IAsyncLifetime
 {
-    // What is cancelled would last 30 s and more.
-    private static readonly TimeSpan CancelLimit = TimeSpan.FromSeconds(15);
-
     private readonly SshNetConnector _connector = new();
     private readonly List<TestSshd> _started = [];
 
@@ -126,7 +124,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         Assert.Equal(0, hop.LogCount("Disconnected from"));
 
         await transports[0].DisposeAsync();
-        await Until(() => hop.LogCount("Disconnected from") + hop.LogCount("Connection closed by") + hop.LogCount("Received disconnect") > 0);
+        await HangGuard.UntilAsync(() => hop.LogCount("Disconnected from") + hop.LogCount("Connection closed by") + hop.LogCount("Received disconnect") > 0);
         await using ISshTransport next = await _connector.ConnectAsync(target, Token);
         Assert.Equal(2, hop.LogCount("Accepted publickey"));
     }
@@ -162,7 +160,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);
         ISshTransport[] transports = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _connector.ConnectAsync(target, Token)));
-        Task<SshExecResult>[] commands = [.. transports.Select(transport => transport.ExecuteAsync("sleep 60", ReadOnlyMemory<byte>.Empty, Token))];
+        Task<SshExecResult>[] commands = [.. transports.Select(transport => transport.ExecuteAsync(Host.Blocker, ReadOnlyMemory<byte>.Empty, Token))];
         await Task.Delay(500, Token);
 
         hop.Kill();
@@ -273,20 +271,10 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     private static async Task DisposeAsync(ISshTransport[] transports) =>
         await Task.WhenAll(transports.Select(transport => transport.DisposeAsync().AsTask()));
 
-    private static async Task Until(Func<bool> condition)
-    {
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        limit.CancelAfter(TimeSpan.FromSeconds(60));
-        while (!condition())
-        {
-            await Task.Delay(50, limit.Token);
-        }
-    }
-
     private async Task Cancelled(ResolvedSshTarget target)
     {
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(500));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _connector.ConnectAsync(target, cancel.Token).WaitAsync(CancelLimit, Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _connector.ConnectAsync(target with { ConnectTimeout = HangGuard.Never }, cancel.Token).Guarded());
         Assert.True(cancel.IsCancellationRequested);
     }
 

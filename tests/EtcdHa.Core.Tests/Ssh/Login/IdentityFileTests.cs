@@ -6,6 +6,7 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.Login;
 
 /// <summary>Logging in to a real sshd with identity files of every type and format, and what is said of files that cannot be used.</summary>
+[Integration]
 public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private const string Passphrase = "correct horse";

@@ -5,6 +5,7 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.Login;
 
 /// <summary>Agents, certificates and limits, against a real sshd and a real ssh-agent.</summary>
+[Integration]
 public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private readonly TestLog _log = new();
@@ -285,11 +286,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     private static async Task<int> FailuresAsync(TestSshd sshd)
     {
         int Count() => sshd.LogCount("Failed password for") + sshd.LogCount("Failed keyboard-interactive");
-        for (int i = 0; i < 200 && Count() == 0; i++)
-        {
-            await Task.Delay(50, Token);
-        }
-
+        await HangGuard.UntilAsync(() => Count() > 0);
         await Task.Delay(500, Token);
         return Count();
     }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using EtcdHa.Core.Ssh.Config;
 using EtcdHa.Core.Ssh.Login;
 using EtcdHa.Core.Ssh.Target;
@@ -80,6 +79,7 @@ public sealed class SshAgentTests
             .Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(3000).WithReplay(20261126UL, 1UL));
     }
 
+    [Integration]
     [Fact]
     public async Task A_listing_whose_bytes_are_changed_anywhere_is_read_or_refused()
     {
@@ -87,7 +87,7 @@ public sealed class SshAgentTests
         Random random = new(20261126);
         byte[] current = answer;
         using FakeAgent agent = new(_ => current);
-        SshAgent client = new(agent.Socket, TimeSpan.FromSeconds(10));
+        SshAgent client = new(agent.Socket, HangGuard.Limit);
 
         Assert.Equal(2, (await client.ListAsync(Token)).Count);
         for (int i = 0; i < 300; i++)
@@ -109,6 +109,7 @@ public sealed class SshAgentTests
         }
     }
 
+    [Integration]
     [Fact]
     public async Task An_answer_of_gigabytes_is_refused_before_it_is_read()
     {
@@ -120,6 +121,7 @@ public sealed class SshAgentTests
         Assert.Contains("none that an ssh-agent gives", error.Message, StringComparison.Ordinal);
     }
 
+    [Integration]
     [Theory]
     [InlineData(null)]
     [InlineData(new byte[] { 0, 0, 0 })]
@@ -128,17 +130,14 @@ public sealed class SshAgentTests
         using FakeAgent agent = new(_ => start);
         SshAgent client = new(agent.Socket, TimeSpan.FromMilliseconds(200));
         using CancellationTokenSource stop = new(TimeSpan.FromMilliseconds(100));
-        Stopwatch watch = Stopwatch.StartNew();
 
-        EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => client.ListAsync(Token));
+        EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => client.ListAsync(Token).Guarded());
         Assert.Equal("SshAgentUnavailable", error.ErrorId);
         if (start is null)
         {
             Assert.Contains("did not answer within 0.2 seconds", error.Message, StringComparison.Ordinal);
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new SshAgent(agent.Socket).ListAsync(stop.Token));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new SshAgent(agent.Socket, HangGuard.Never).ListAsync(stop.Token).Guarded());
         }
-
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(30));
     }
 
     [Fact]

@@ -13,14 +13,10 @@ internal sealed class TestAgent : IDisposable
 
     public TestAgent()
     {
+        Tier.RequireIntegration();
         Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
         _process = Process.Start(new ProcessStartInfo(Program, ["-D", "-a", Socket]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        for (int i = 0; i < 200 && !File.Exists(Socket); i++)
-        {
-            Thread.Sleep(20);
-        }
-
-        Assert.True(File.Exists(Socket), "ssh-agent did not start");
+        HangGuard.Until(() => File.Exists(Socket));
     }
 
     public string Socket => Path.Combine(_folder.FullName, "agent.sock");

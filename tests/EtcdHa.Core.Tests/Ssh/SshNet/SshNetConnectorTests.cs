@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Ssh.HostKeys;
@@ -8,11 +7,9 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.SshNet;
 
 /// <summary>Connecting and logging in, against a real sshd.</summary>
+[Integration]
 public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
-    // What is cancelled would last 30 s and more; the 2 s that are promised are measured end to end by the lab's StopTests.
-    private static readonly TimeSpan CancelLimit = TimeSpan.FromSeconds(15);
-
     private readonly SshNetConnector _connector = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -311,14 +308,11 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         using StallingPeer peer = new(banner);
         ResolvedSshTarget target = sshd.Target() with { Port = peer.Port };
 
-        Stopwatch watch = Stopwatch.StartNew();
-        await Refused<EtcdSshException>(target with { ConnectTimeout = TimeSpan.FromSeconds(1) }, "SshConnectTimeout");
-        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(0.9), CancelLimit);
+        await Refused<EtcdSshException>(target with { ConnectTimeout = TimeSpan.FromSeconds(1) }, "SshConnectTimeout").Guarded();
 
-        using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(500));
-        watch.Restart();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _connector.ConnectAsync(target, cancel.Token));
-        Assert.InRange(watch.Elapsed - TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(-100), CancelLimit);
+        using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(200));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => _connector.ConnectAsync(target with { ConnectTimeout = HangGuard.Never }, cancel.Token).Guarded());
     }
 
     [Fact]

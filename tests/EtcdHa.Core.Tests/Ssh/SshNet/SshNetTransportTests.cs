@@ -9,11 +9,9 @@ using EtcdHa.Core.Ssh.SshNet;
 namespace EtcdHa.Core.Tests.Ssh.SshNet;
 
 /// <summary>Commands and forwards over an open connection, against a real sshd.</summary>
+[Integration]
 public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
-    // What is cancelled would last 30 s and more; the 2 s that are promised are measured end to end by the lab's StopTests.
-    private static readonly TimeSpan CancelLimit = TimeSpan.FromSeconds(15);
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -53,12 +51,10 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     public async Task A_command_that_does_not_read_its_input_ends_all_the_same()
     {
         await using ISshTransport transport = await Connect();
-        Stopwatch watch = Stopwatch.StartNew();
 
-        SshExecResult result = await transport.ExecuteAsync("exit 5", new byte[8 << 20], Token);
+        SshExecResult result = await transport.ExecuteAsync("exit 5", new byte[8 << 20], Token).Guarded();
 
         Assert.Equal(5, result.ExitStatus);
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(30));
     }
 
     [Fact]
@@ -93,13 +89,11 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         string seconds = UniqueSeconds();
         using CancellationTokenSource cancel = new();
         Task<SshExecResult> running = transport.ExecuteAsync(command.Replace("{0}", seconds, StringComparison.Ordinal), ReadOnlyMemory<byte>.Empty, cancel.Token);
-        Assert.True(await Eventually(() => Processes(seconds).Length > 0));
+        await HangGuard.UntilAsync(() => Processes(seconds).Length > 0);
 
-        Stopwatch watch = Stopwatch.StartNew();
         await cancel.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.Guarded());
 
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, CancelLimit);
         Assert.Equal("ok\n", Text((await transport.ExecuteAsync("echo ok", ReadOnlyMemory<byte>.Empty, Token)).Output));
         Array.ForEach(Processes(seconds), process => process.Kill());
     }
@@ -115,22 +109,22 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         string seconds = UniqueSeconds();
         using CancellationTokenSource cancel = new();
         Task running = shell.RunAsync(
-            new RemoteScript("wait", $"sleep {seconds}; true") { AsRoot = true, Timeout = TimeSpan.FromSeconds(timeout ? 3 : 60) }, cancel.Token);
-        Assert.True(await Eventually(() => Processes(seconds).Length > 0));
+            new RemoteScript("wait", $"sleep {seconds}; true") { AsRoot = true, Timeout = timeout ? TimeSpan.FromSeconds(3) : HangGuard.Never }, cancel.Token);
 
-        Stopwatch watch = Stopwatch.StartNew();
+        // On a slow machine the timeout can come before the process is seen.
+        await HangGuard.UntilAsync(() => running.IsCompleted || Processes(seconds).Length > 0);
+
         if (timeout)
         {
-            await Assert.ThrowsAsync<EtcdTimeoutException>(() => running);
+            await Assert.ThrowsAsync<EtcdTimeoutException>(() => running.Guarded());
         }
         else
         {
             await cancel.CancelAsync();
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
-            Assert.InRange(watch.Elapsed, TimeSpan.Zero, CancelLimit);
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.Guarded());
         }
 
-        Assert.True(await Eventually(() => Processes(seconds).Length == 0));
+        await HangGuard.UntilAsync(() => Processes(seconds).Length == 0);
         Assert.Equal("ok\n", (await shell.RunAsync(new RemoteScript("echo", "echo ok"), Token)).Text);
     }
 
@@ -140,10 +134,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         await using ISshTransport transport = await Connect();
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(500));
 
-        Stopwatch watch = Stopwatch.StartNew();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync("exec sleep 30", new byte[8 << 20], cancel.Token));
-
-        Assert.InRange(watch.Elapsed - TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(-100), CancelLimit);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync(fixture.Sshd.Blocker, new byte[8 << 20], cancel.Token).Guarded());
     }
 
     [Fact]
@@ -151,11 +142,11 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     {
         await using TestSshd sshd = await TestSshd.StartAsync();
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
-        Task<SshExecResult> running = transport.ExecuteAsync("sleep 30", ReadOnlyMemory<byte>.Empty, Token);
+        Task<SshExecResult> running = transport.ExecuteAsync(sshd.Blocker, ReadOnlyMemory<byte>.Empty, Token);
         await Task.Delay(300, Token);
 
         sshd.Kill();
-        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => running.WaitAsync(TimeSpan.FromSeconds(10), Token));
+        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => running.Guarded());
 
         Assert.Equal("SshConnectionLost", error.ErrorId);
         EtcdSshException later = await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, Token));
@@ -172,13 +163,9 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         try
         {
             using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(300));
-            Stopwatch watch = Stopwatch.StartNew();
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, cancel.Token));
-            Assert.InRange(watch.Elapsed - TimeSpan.FromMilliseconds(300), TimeSpan.FromMilliseconds(-100), CancelLimit);
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, cancel.Token).Guarded());
 
-            watch.Restart();
-            await transport.DisposeAsync();
-            Assert.InRange(watch.Elapsed, TimeSpan.Zero, CancelLimit);
+            await transport.DisposeAsync().AsTask().Guarded();
         }
         finally
         {
@@ -190,13 +177,13 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     public async Task Disposing_ends_running_commands_and_can_be_repeated()
     {
         ISshTransport transport = await Connect();
-        Task<SshExecResult> running = transport.ExecuteAsync("exec sleep 30", ReadOnlyMemory<byte>.Empty, Token);
+        Task<SshExecResult> running = transport.ExecuteAsync(fixture.Sshd.Blocker, ReadOnlyMemory<byte>.Empty, Token);
         await Task.Delay(200, Token);
 
         await transport.DisposeAsync();
         await transport.DisposeAsync();
 
-        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => running.WaitAsync(TimeSpan.FromSeconds(5), Token));
+        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => running.Guarded());
         Assert.Equal("SshConnectionLost", error.ErrorId);
     }
 
@@ -219,7 +206,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
 
         Assert.Equal("hello", Text(answer));
         await stream.DisposeAsync();
-        await served.WaitAsync(TimeSpan.FromSeconds(5), Token);
+        await served.Guarded();
     }
 
     [Fact]
@@ -236,7 +223,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
 
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
 
-    private static string UniqueSeconds() => "60." + RandomNumberGenerator.GetInt32(int.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture);
+    private static string UniqueSeconds() => "600." + RandomNumberGenerator.GetInt32(int.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture);
 
     private static Process[] Processes(string argument) =>
         [.. Directory.EnumerateDirectories("/proc")
@@ -253,21 +240,6 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         {
             return null;
         }
-    }
-
-    private static async Task<bool> Eventually(Func<bool> condition)
-    {
-        for (int i = 0; i < 400; i++)
-        {
-            if (condition())
-            {
-                return true;
-            }
-
-            await Task.Delay(50, Token);
-        }
-
-        return false;
     }
 
     private Task<ISshTransport> Connect() => new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);

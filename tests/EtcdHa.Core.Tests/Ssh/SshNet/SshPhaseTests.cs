@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using EtcdHa.Core.Remote;
@@ -8,11 +7,9 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.SshNet;
 
 /// <summary>A real sshd behind a relay that stops passing on what it says, in each phase of a connection: cancelling does not wait for it.</summary>
+[Integration]
 public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
-    // A connect timeout of a minute is what would have to pass; the 2 s that are promised are measured by the lab's StopTests.
-    private static readonly TimeSpan CancelLimit = TimeSpan.FromSeconds(15);
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     // Bytes of sshd: none, part of its version, its version, part of its key exchange, host key, login.
@@ -27,17 +24,14 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     public async Task Fault22_cancelling_while_connecting_does_not_wait_whatever_phase_it_is_in(int bytes)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, bytes);
-        ResolvedSshTarget target = fixture.Sshd.Target() with { Port = relay.Port, ConnectTimeout = TimeSpan.FromMinutes(1), HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };
+        ResolvedSshTarget target = fixture.Sshd.Target() with { Port = relay.Port, ConnectTimeout = HangGuard.Never, HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };
         using CancellationTokenSource cancel = new();
         Task<ISshTransport> connecting = new SshNetConnector().ConnectAsync(target, cancel.Token);
-        await relay.Stalled.WaitAsync(TimeSpan.FromSeconds(30), Token);
+        await relay.Stalled.Guarded();
         Assert.False(connecting.IsCompleted);
 
-        Stopwatch watch = Stopwatch.StartNew();
         await cancel.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => connecting);
-
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, CancelLimit);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => connecting.Guarded());
     }
 
     [Theory]
@@ -52,19 +46,15 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
         using CancellationTokenSource cancel = new();
         relay.StallAfter(more);
         Task<SshExecResult> running = transport.ExecuteAsync(command, new byte[1 << 20], cancel.Token);
-        await relay.Stalled.WaitAsync(TimeSpan.FromSeconds(30), Token);
+        await relay.Stalled.Guarded();
 
-        Stopwatch watch = Stopwatch.StartNew();
         await cancel.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, CancelLimit);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.Guarded());
 
         // A host that fell silent is not known to be lost, but it holds no later command that is cancelled either.
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(1));
-        watch.Restart();
-        Exception? later = await Record.ExceptionAsync(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token));
+        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(200));
+        Exception? later = await Record.ExceptionAsync(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token).Guarded());
         Assert.True(later is OperationCanceledException or EtcdSshException, $"{later}");
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, CancelLimit);
     }
 
     private string Fingerprint() => "SHA256:" + Convert.ToBase64String(

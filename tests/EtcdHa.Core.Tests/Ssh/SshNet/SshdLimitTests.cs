@@ -9,6 +9,7 @@ using EtcdHa.Core.Ssh.Target;
 namespace EtcdHa.Core.Tests.Ssh.SshNet;
 
 /// <summary>sshd's own limits, MaxStartups and MaxSessions, against a real one.</summary>
+[Integration]
 public sealed class SshdLimitTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -57,9 +58,9 @@ public sealed class SshdLimitTests
         await using TestSshd sshd = await TestSshd.StartAsync("MaxSessions 1");
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        Task first = transport.ExecuteAsync("sleep 60", ReadOnlyMemory<byte>.Empty, end.Token);
-        await Task.Delay(500, Token);
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(1));
+        Task first = transport.ExecuteAsync($": > {sshd.PathOf("started")}; {sshd.Blocker}", ReadOnlyMemory<byte>.Empty, end.Token);
+        await HangGuard.UntilAsync(() => File.Exists(sshd.PathOf("started")));
+        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(300));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token));
 
@@ -74,7 +75,7 @@ public sealed class SshdLimitTests
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 2:100:2");
         using TcpClient one = new("127.0.0.1", sshd.Port);
         using TcpClient other = new("127.0.0.1", sshd.Port);
-        await Task.Delay(500, Token);
+        await HangGuard.UntilAsync(() => one.Available > 0 && other.Available > 0);
         int pauses = 0;
         PatientSshConnector connector = new(new SshNetConnector(), (_, token) =>
         {
@@ -109,7 +110,7 @@ public sealed class SshdLimitTests
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 1:100:1");
         using TcpClient occupying = new("127.0.0.1", sshd.Port);
-        await Task.Delay(500, Token);
+        await HangGuard.UntilAsync(() => occupying.Available > 0);
         List<TimeSpan> pauses = [];
         PatientSshConnector connector = new(new SshNetConnector(), (pause, _) =>
         {

@@ -5,6 +5,7 @@ using EtcdHa.Core.Tests.Ssh.Config;
 namespace EtcdHa.Core.Tests.Ssh.Target;
 
 /// <summary>Parameters before the topology before ssh_config before the defaults.</summary>
+[Integration] // The workstation paths are Unix paths.
 public sealed class SshTargetConfigTests
 {
     private const string Main = "/home/me/.ssh/config";

@@ -4,6 +4,7 @@ using EtcdHa.Core.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Ssh.Target;
 
+[Integration] // The workstation paths are Unix paths.
 public sealed class SshTargetResolverTests
 {
     private const string Fingerprint = "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU";
