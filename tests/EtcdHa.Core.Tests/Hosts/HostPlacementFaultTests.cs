@@ -50,7 +50,7 @@ public sealed class HostPlacementFaultTests
         host.Install("sudo", File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "env", StringComparison.Ordinal).TrimEnd() + " 2>&1 | head -n 2");
 
         await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(changes, state, TestContext.Current.CancellationToken));
-        Assert.True(await EventuallyAsync(() => host.StagingDirectories.Length == 0));
+        await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);
         Assert.Equal("old key", host.Read(Key.Path));
     }
 
@@ -159,13 +159,13 @@ public sealed class HostPlacementFaultTests
         // Another one while it cleans up, as sudo passes them on.
         host.Install("rm", "case $* in *']') ;; *.etcdha.*) kill -TERM 0; kill -HUP 0 ;; esac; exec /usr/bin/rm \"$@\"");
         await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
-        Assert.True(await EventuallyAsync(() => host.StagingDirectories.Length == 0));
+        await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);
         Assert.Equal(("old certificate", "old key"), (host.Read(Certificate.Path), host.Read(Key.Path)));
 
         host.Install("mkdir", "exec /usr/bin/mkdir \"$@\"");
         host.Install("mv", "case $* in *.etcdha.*) kill -TERM 0; kill -HUP 0 ;; esac; exec /usr/bin/mv \"$@\"");
         await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
-        Assert.True(await EventuallyAsync(() => host.StagingDirectories.Length == 0));
+        await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);
         Assert.Equal(("new certificate\n", "new key\n"), (host.Read(Certificate.Path), host.Read(Key.Path)));
     }
 
@@ -194,17 +194,6 @@ public sealed class HostPlacementFaultTests
         Assert.Equal((EtcdChange.Updated, "content differs"), (changes[^1].Change, changes[^1].Reason));
         Assert.Equal("manifest\n", host.Read(MemberSteps.ManifestPath));
         Assert.Equal(["etcd.yaml"], Directory.GetFileSystemEntries(host["/etc/kubernetes/manifests"]).Select(Path.GetFileName));
-    }
-
-    // A process that lost its connection goes on for a moment.
-    private static async Task<bool> EventuallyAsync(Func<bool> condition)
-    {
-        for (int i = 0; i < 100 && !condition(); i++)
-        {
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
-
-        return condition();
     }
 
     private static async Task<TestHost> WithOldFilesAsync(string shell = "/usr/bin/dash")

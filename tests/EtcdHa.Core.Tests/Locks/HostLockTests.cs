@@ -223,10 +223,13 @@ public sealed class HostLockTests
 
     [Theory]
     [InlineData(UntilWoken, First)]
-    [InlineData($"sleep 5; sed -i s/{First}/{Second}/ {Lock}", Second)]
+    [InlineData($"until [ -e /etc/waiting ]; do sleep 0.01; done; sed -i s/{First}/{Second}/ {Lock}", Second)]
     public async Task A_lock_is_not_broken_under_a_step_that_goes_on_nor_when_another_run_has_got_it_meanwhile(string step, string holder)
     {
         await using TestHost host = await TestHost.CreateAsync();
+
+        // The script that breaks the lock waits for the step in pauses of 0.25 seconds.
+        host.Install("sleep", "[ $1 != 0.25 ] || { : > /etc/waiting; set -- 0.05; }; exec /usr/bin/sleep $1");
         await using HostSession first = await host.OpenAsync(First);
 
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => BreakDuringAsync(host, first, step));
@@ -239,9 +242,12 @@ public sealed class HostLockTests
     public async Task A_heartbeat_keeps_the_lock_between_two_steps()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        await using HostSession first = await host.OpenAsync(First, new LockTimes(TimeSpan.FromMilliseconds(300), TimeSpan.FromSeconds(3)));
+        await using HostSession first = await host.OpenAsync(First, new LockTimes(TimeSpan.FromMilliseconds(300), HangGuard.Limit));
         await PlaceAsync(first, "/etc/a", "1");
-        await Task.Delay(5000, TestContext.Current.CancellationToken);
+
+        // The lock has now expired, and only a heartbeat renews it.
+        TestHost.Run("sed", "-i", "s/^beat|.*/beat|-1000/", host[Lock]);
+        await HangGuard.UntilAsync(() => !host.Read(Lock).Contains("beat|-", StringComparison.Ordinal));
         await using HostSession second = await host.OpenAsync(Second);
 
         Assert.Equal("HostLocked", (await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(second, "/etc/b", "2"))).ErrorId);

@@ -64,7 +64,7 @@ public sealed class RootShellTests
     {
         string file = await RunAsync(shell, "mktemp");
         using CancellationTokenSource stop = new();
-        Task running = shell.RunAsync(Root($"sleep 60 & echo $! > {file}; wait"), stop.Token);
+        Task running = shell.RunAsync(Root($"sleep 600 & echo $! > {file}; wait"), stop.Token);
         string sleeper = await RunAsync(shell, $"until [ -s {file} ]; do sleep 0.05; done; cat {file}; rm {file}");
 
         await stop.CancelAsync();

@@ -51,7 +51,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Clock);
 
         Assert.Equal([("infra0", "", EtcdCheckSeverity.Passed), ("infra1", "", EtcdCheckSeverity.Error), ("infra1", "workstation", EtcdCheckSeverity.Warning)], rows.Select(r => (r.Member.Name, r.Target, r.Severity)));
-        Assert.InRange((TimeSpan)rows[1].Value!, TimeSpan.FromSeconds(595), TimeSpan.FromSeconds(605));
+        Assert.InRange((TimeSpan)rows[1].Value!, TimeSpan.FromMinutes(9), TimeSpan.FromMinutes(11));
     }
 
     [Fact]

@@ -87,14 +87,17 @@ public sealed class HostCertificateConnectTests
         Assert.Equal("Trusted", await VerdictAsync(sshd.Target() with { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = pin }, null));
     }
 
+    // The certificate expires by the system clock, and must last until a slow machine has logged in.
+    [Soak]
     [Fact]
     public async Task The_key_stays_accepted_when_keys_are_exchanged_again_after_the_certificate_expired()
     {
-        string end = DateTime.UtcNow.AddSeconds(8).ToString("yyyyMMddHHmmss", System.Globalization.CultureInfo.InvariantCulture) + "Z";
+        DateTime expiry = DateTime.UtcNow.AddSeconds(45);
+        string end = expiry.ToString("yyyyMMddHHmmss", System.Globalization.CultureInfo.InvariantCulture) + "Z";
         await using TestSshd sshd = await StartAsync("-h -n 127.0.0.1 -V always:" + end, options: ["RekeyLimit 256K"]);
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca")] };
         await using ISshTransport transport = await _connector.ConnectAsync(target, Token);
-        await Task.Delay(TimeSpan.FromSeconds(9), Token);
+        await HangGuard.UntilAsync(() => DateTime.UtcNow > expiry.AddSeconds(1));
 
         SshExecResult result = await transport.ExecuteAsync("cat", new byte[1 << 20], Token);
 

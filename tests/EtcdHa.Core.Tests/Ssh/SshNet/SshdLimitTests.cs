@@ -164,7 +164,7 @@ public sealed class SshdLimitTests
     public async Task B27_a_host_that_shuts_this_workstation_out_is_given_the_time_it_takes_and_few_attempts()
     {
         using StallingPeer peer = new("Not allowed at this time\r\n", close: true);
-        ResolvedSshTarget target = new("127.0.0.1", peer.Port, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(20));
+        ResolvedSshTarget target = new("127.0.0.1", peer.Port, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, HangGuard.Limit);
         List<TimeSpan> pauses = [];
         TestLog log = new();
         PatientSshConnector connector = new(
