@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Pki;
 using EtcdHa.Core.Releases;
@@ -8,16 +7,9 @@ namespace EtcdHa.Core.Tests.Pki;
 /// <summary>Every golden case with certificates, those added later too.</summary>
 public class GoldenCertificateTests
 {
-    // Generating an RSA key for each certificate of each case would take minutes.
-    private static readonly ConcurrentDictionary<(EtcdKeyAlgorithm, bool), byte[]> Keys = new();
-
+    // EtcdHa writes for v1.13.0 and later.
     public static IEnumerable<TheoryDataRow<string>> Cases()
-        => GoldenCase.WithCertificates.Select(name => new TheoryDataRow<string>(name)
-        {
-            Skip = new GoldenCase(name).Kubeadm is { } kubeadm && !kubeadm.IsSince(13)
-                ? $"Kubernetes {kubeadm} is older than v1.13.0, the oldest version EtcdHa writes for."
-                : null,
-        });
+        => GoldenCase.WithCertificates.Where(name => new GoldenCase(name).Kubeadm.IsSince(13)).Select(name => new TheoryDataRow<string>(name));
 
     [Theory]
     [MemberData(nameof(Cases))]
@@ -31,11 +23,12 @@ public class GoldenCertificateTests
     {
         EtcdTopology topology = golden.CertificateTopology();
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
-        using PemWithKey authority = CertificateFactory.CreateAuthority(topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, a => SharedKey(a, ofAuthority: true));
-        using PrivateKey key = SharedKey(topology.KeyAlgorithm, ofAuthority: false);
+        using PemWithKey authority = CertificateFactory.CreateAuthority(
+            topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
         using IssuingAuthority issuer = Make.Issuer(authority);
         string theirAuthority = golden.Certificate(KubeadmCertificates.AuthorityName);
         List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.AuthorityName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(authority.Pem))];
+        using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
             // kubeadm made each in a process of its own, some time after the CA.
@@ -47,16 +40,6 @@ public class GoldenCertificateTests
         }
 
         return outlines;
-    }
-
-    private static PrivateKey SharedKey(EtcdKeyAlgorithm algorithm, bool ofAuthority)
-    {
-        byte[] pem = Keys.GetOrAdd((algorithm, ofAuthority), _ =>
-        {
-            using PrivateKey key = PrivateKey.Generate(algorithm);
-            return key.ExportPem();
-        });
-        return PrivateKey.TryRead(pem, out _)!;
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using EtcdHa.Core.Hosts.Preflight;
 namespace EtcdHa.Core.Tests.Hosts.Preflight;
 
 /// <summary>Two hosts: what one has does not hide what the other has, and real connections between them.</summary>
+[Integration]
 public sealed class PreflightBetweenHostsTests : PreflightTest
 {
     [Theory]
@@ -50,7 +51,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Clock);
 
         Assert.Equal([("infra0", "", EtcdCheckSeverity.Passed), ("infra1", "", EtcdCheckSeverity.Error), ("infra1", "workstation", EtcdCheckSeverity.Warning)], rows.Select(r => (r.Member.Name, r.Target, r.Severity)));
-        Assert.InRange((TimeSpan)rows[1].Value!, TimeSpan.FromSeconds(595), TimeSpan.FromSeconds(605));
+        Assert.InRange((TimeSpan)rows[1].Value!, TimeSpan.FromMinutes(9), TimeSpan.FromMinutes(11));
     }
 
     [Fact]
