@@ -90,6 +90,28 @@ public sealed class RealKubernetesTests
         client.RequireNothingLost();
     }
 
+    [LabFact]
+    [Soak]
+    public void K1_A_member_in_the_crash_back_off_of_a_real_kubelet_is_restarted_once_the_cause_is_fixed()
+    {
+        LabHost host = LabEnvironment.Hosts()[2];
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder);
+        host.Root(
+            """
+            mv /etc/kubernetes/pki/etcd/server.key /var/tmp
+            kill -9 $(pgrep -x etcd)
+            until journalctl -u kubelet | grep -q 'back-off 2m40s'; do sleep 2; done
+            mv /var/tmp/server.key /etc/kubernetes/pki/etcd
+            """,
+            timeoutSec: 360);
+
+        // The timeout is shorter than the back-off.
+        folder.Succeed($"T | Restart-EtcdMember -Member {host.Name} -HealthTimeoutSec 90");
+
+        Assert.Equal([true], folder.Succeed("T | Test-EtcdClusterHealth -Quiet").As<bool>());
+    }
+
     // 1.17 is the oldest version that conda-forge has. Its kubeadm still reads v1beta1.
     [LabFact]
     [Soak]
