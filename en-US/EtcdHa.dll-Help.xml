@@ -19088,7 +19088,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+            <maml:para>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -19221,7 +19221,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+          <maml:para>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -20410,7 +20410,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds a member has to serve again; one that was away for long has much to copy.</maml:para>
+            <maml:para>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -20531,7 +20531,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds a member has to serve again; one that was away for long has much to copy.</maml:para>
+          <maml:para>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
