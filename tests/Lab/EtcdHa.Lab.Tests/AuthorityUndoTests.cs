@@ -44,7 +44,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         ScriptResult compared = Run(Compare).RequireNoErrors();
         Assert.Empty(compared.Output);
         Assert.Contains("the pass Leaves was begun last", Assert.Single(compared.Warnings), StringComparison.Ordinal);
-        Assert.True(Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging")).IsEmpty);
+        Assert.Empty(Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging")).Steps);
         EtcdFoundCertificate[] found = [.. Run<EtcdFoundCertificate>("$topology | Get-EtcdCertificate -StagingPath $staging")];
         Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.BundleLeftover : EtcdCertificateState.Ok, row.State));
 
