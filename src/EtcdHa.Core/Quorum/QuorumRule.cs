@@ -39,7 +39,7 @@ internal static class QuorumRule
     {
         EtcdQuorum cluster = view.Quorum;
         EtcdQuorumMember[] missing =
-            [.. cluster.Members.Where(m => m is { IsLearner: false, Service: not EtcdMemberService.Serving })];
+            [.. cluster.Members.Where(m => !ClusterView.Works(m) && (!m.IsLearner || disturbance.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string bringUp = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
             + (disturbance.Step == EtcdQuorumStep.Add ? ", or take it out (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
@@ -59,7 +59,7 @@ internal static class QuorumRule
                 ? No(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
                     "Compare-EtcdData tells which member it is, and Repair-EtcdMember brings it back: without a good member the "
                     + "corrupt copy could be left in charge. Where all have the same data: Clear-EtcdAlarm.")
-            : isTooFew && cluster.Serving >= cluster.Voters
+            : isTooFew && missing.Length == 0
                 ? No(TooFewOthers, $"{numbers}", "Where that outage is wanted, such as with a single member, give -AllowQuorumLoss.")
             : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", AskAgain)
             : isTooFew ? Wait(TooFewOthers, $"{numbers}: {why}", bringUp)
@@ -107,14 +107,16 @@ internal static class QuorumRule
         int voters = cluster.Voters;
         EtcdQuorumMember[] touched = [.. disturbance.In(view).Where(m => !m.IsLearner)];
         int staying = cluster.Serving - touched.Count(m => m.Service == EtcdMemberService.Serving);
-        int learners = disturbance.Members.Select(view.Find).Count(m => m is { IsLearner: true, Health.Healthy: true });
+        EtcdQuorumMember[] learners = [.. disturbance.In(view).Where(m => m.IsLearner)];
         return disturbance.Step switch
         {
             // A voter that was added and has not started counts, and does not serve. To a single member a second one is added all the same:
             // etcd allows it.
             EtcdQuorumStep.Add => new(disturbance, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disturbance, staying, Math.Max(1, voters - touched.Length)),
-            EtcdQuorumStep.Promote => new(disturbance, cluster.Serving + learners, voters + learners),
+
+            // A promoted learner raises the quorum even if it is down.
+            EtcdQuorumStep.Promote => new(disturbance, cluster.Serving + learners.Count(ClusterView.Works), voters + learners.Length),
             _ => new(disturbance, staying, voters),
         };
     }

@@ -11,7 +11,7 @@ using static EtcdHa.EtcdQuorumVerdict;
 namespace EtcdHa.Core.Tests.Quorum;
 
 /// <summary>The arithmetic, in a table: whoever wants to disturb has to prove that enough others serve.</summary>
-public sealed class QuorumRuleTests
+public sealed partial class QuorumRuleTests
 {
     private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataDirectoryJudgement(EtcdDataOwner.ThisMember, ""));
 

@@ -13,7 +13,7 @@ using static EtcdHa.Core.Quorum.Safety.ClusterOperation;
 namespace EtcdHa.Core.Tests.Quorum;
 
 /// <summary>The cases that the lab's table tests do not reach: other sizes, unreachable hosts, and the ways out of each refusal.</summary>
-public sealed class SafetyRulesTests
+public sealed partial class SafetyRulesTests
 {
     private const ulong ClusterId = 0xC;
     private const string Peer = KubeadmCertificates.PeerName;
