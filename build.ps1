@@ -315,6 +315,13 @@ The hosts are still running.
 '@
 }
 
+function Invoke-Mutation {
+    Invoke-Build src/EtcdHa.Core @('-c', 'Debug')
+    Push-Location "$root/tests/Mutation/Tests"
+    try { Invoke-Program dotnet tool exec -y dotnet-stryker '--' --skip-version-check --output "$root/output/mutation" }
+    finally { Pop-Location }
+}
+
 function Invoke-Benchmark {
     if (-not (Test-LabPossible)) { throw 'The benchmark makes hosts of its own: it needs Linux and root.' }
     Invoke-Package
@@ -335,6 +342,7 @@ switch ($Task) {
     'Unit' { Invoke-Unit }
     'Test' { Invoke-Test }
     'Soak' { Invoke-Soak }
+    'Mutation' { Invoke-Mutation }
     'Package' { Invoke-Package }
     'Format' { Invoke-Program dotnet format "$root/EtcdHa.sln" --verify-no-changes }
     'Lab' { Invoke-Lab }
