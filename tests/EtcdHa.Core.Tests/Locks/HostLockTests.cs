@@ -30,6 +30,7 @@ public sealed class HostLockTests
     [InlineData("/usr/bin/busybox")]
     public async Task The_first_change_takes_the_lock_and_the_end_gives_it_back(string shell)
     {
+        DateTimeOffset before = DateTimeOffset.UtcNow;
         await using TestHost host = await TestHost.CreateAsync(shell);
         await using (HostSession session = await host.OpenAsync(First))
         {
@@ -45,7 +46,7 @@ public sealed class HostLockTests
         Assert.Equal((First, EtcdRunState.Completed, "ada@ws1", 4711), (run.RunId, run.State, run.Owner, run.ProcessId));
         Assert.Equal(["place files", "place files"], run.Steps.Select(s => s.Action));
         Assert.All(run.Steps, s => Assert.True(s.Succeeded));
-        Assert.InRange((DateTimeOffset.UtcNow - run.StartedAt).TotalSeconds, -2, 60);
+        Assert.InRange(run.StartedAt, before.AddSeconds(-2), DateTimeOffset.UtcNow.AddSeconds(2));
         Assert.Null(run.StepInFlight);
         Assert.Equal("0:0 700 directory", host.Stat("/var/lib/etcdha"));
         Assert.Equal("0:0 700 directory", host.Stat("/run/etcdha"));

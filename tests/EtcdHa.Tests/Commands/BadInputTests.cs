@@ -41,11 +41,11 @@ public sealed class BadInputTests : CommandTest
     [InlineData("Uninstall-EtcdCluster -Member infra1", "ClusterNotWhole", "UninstallEtcdCluster", "infra1")]
     public void A_removal_that_does_not_say_what_it_means_is_refused_before_a_host_is_connected_to(string command, string errorId, string cmdlet, string named) =>
         Expect(
-            $"(New-EtcdMember infra0 192.0.2.6), (New-EtcdMember infra1 192.0.2.7) | New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false", errorId, cmdlet, named);
+            $"(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false", errorId, cmdlet, named);
 
     [Fact]
     public void Fault57_Two_members_are_not_moved_by_one_command() => Expect(
-        "(New-EtcdMember infra0 192.0.2.6), (New-EtcdMember infra1 192.0.2.7) | New-EtcdTopology -WarningAction Ignore | Move-EtcdMember -Address 192.0.2.9 -Confirm:$false",
+        "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Move-EtcdMember -Address 192.0.2.9 -Confirm:$false",
         "MembersOneAtATime", "MoveEtcdMember", "infra0, infra1");
 
     [Fact]

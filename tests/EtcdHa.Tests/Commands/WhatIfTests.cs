@@ -6,8 +6,8 @@ namespace EtcdHa.Tests.Commands;
 
 public sealed class WhatIfTests : CommandTest
 {
-    // TEST-NET-1: nothing answers there, so an attempt to connect would be an error.
-    private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@192.0.2.$($_ + 6):2222\" } | New-EtcdTopology;";
+    // Nothing listens on these ports, so a step that needed a connection would fail.
+    private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology;";
 
     public static TheoryData<string, string, string> LocalSteps => new()
     {
@@ -69,7 +69,7 @@ public sealed class WhatIfTests : CommandTest
         Assert.Equal(3, Session.Host.Lines.Count);
         Assert.All(new[] { 0, 1, 2 }, i =>
         {
-            Assert.Contains($"infra{i} (ubuntu@192.0.2.{i + 6}:2222)", Session.Host.Lines[i], StringComparison.Ordinal);
+            Assert.Contains($"infra{i} (ubuntu@127.0.0.1:{i + 1})", Session.Host.Lines[i], StringComparison.Ordinal);
             Assert.Contains(effect, Session.Host.Lines[i], StringComparison.Ordinal);
         });
         Assert.Equal(before, Folder.Tree());
