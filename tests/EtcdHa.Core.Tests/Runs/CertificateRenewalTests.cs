@@ -2,7 +2,6 @@ using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Hosts;
 
 namespace EtcdHa.Core.Tests.Runs;
 

@@ -8,7 +8,6 @@ using EtcdHa.Core.Planning;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.StaticPods;
-using EtcdHa.Core.Tests.Hosts;
 
 namespace EtcdHa.Core.Tests.Runs;
 

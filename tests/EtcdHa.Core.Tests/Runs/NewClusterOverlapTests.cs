@@ -1,5 +1,4 @@
 using EtcdHa.Core.Planning;
-using EtcdHa.Core.Tests.Hosts;
 
 namespace EtcdHa.Core.Tests.Runs;
 

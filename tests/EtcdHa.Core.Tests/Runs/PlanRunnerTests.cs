@@ -3,7 +3,6 @@ using EtcdHa.Core.Planning;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Hosts;
 using EtcdHa.Core.Tests.Ssh;
 
 namespace EtcdHa.Core.Tests.Runs;

@@ -2,7 +2,6 @@ using EtcdHa.Core.Locks;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Hosts;
 using EtcdHa.Core.Tests.Runs;
 
 namespace EtcdHa.Core.Tests.Staging;
