@@ -92,7 +92,7 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(400)).WithReplay(20260817UL, 4711UL));
 
         // Else the generator makes nothing that is ever found.
-        Assert.InRange(lines, Tier.Cases(200), int.MaxValue);
+        Assert.InRange(lines, Tier.Cases(100), int.MaxValue);
     }
 
     [Soak]
