@@ -27,6 +27,9 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
+    /// <summary>Limits the wait for a cancelled command's channel to close.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <remarks>
     /// Ids: SshHostUnreachable, SshHungUp, SshShutOut, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed; SshHostKeyUnknown,
     /// SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch, SshKnownHostsUnreadable,
@@ -77,7 +80,7 @@ internal sealed class SshNetConnector : ISshConnector
             await connected.WaitAsync(target.ConnectTimeout, cancellationToken);
             Tell(target, login, attempt.Connection);
             login.Dispose();
-            return new SshNetTransport(target, attempt.Client, route);
+            return new SshNetTransport(target, attempt.Client, route, Clock);
         }
         catch (Exception e)
         {

@@ -8,7 +8,7 @@ using Renci.SshNet.Common;
 namespace EtcdHa.Core.Ssh.SshNet;
 
 /// <summary>An open SSH.NET connection. What blocks runs on threads of its own: a hanging host holds none of the pool's.</summary>
-internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client, SshRoute? route) : ISshTransport
+internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client, SshRoute? route, TimeProvider clock) : ISshTransport
 {
     /// <summary>How much one stream of one command may hold, in bytes.</summary>
     public const int MaximumOutput = 16 << 20;
@@ -148,7 +148,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     private async Task AbandonAsync(SshNetExecution execution)
     {
         Task ended = execution.TerminateAsync(SignalTimeoutMilliseconds);
-        await ended.WaitAsync(AbandonTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.WaitAsync(AbandonTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!ended.IsCompletedSuccessfully)
         {
             _ = TearDown();

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Remote;
 using EtcdHa.Core.Ssh.SshNet;
+using Microsoft.Extensions.Time.Testing;
 
 namespace EtcdHa.Core.Tests.Ssh.SshNet;
 
@@ -71,9 +72,9 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     [Fact]
     public async Task Output_without_end_is_stopped_and_the_connection_lives_on()
     {
-        await using ISshTransport transport = await Connect();
+        await using ISshTransport transport = await ConnectPatiently();
 
-        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("exec yes", ReadOnlyMemory<byte>.Empty, Token));
+        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("exec yes", ReadOnlyMemory<byte>.Empty, Token).Guarded());
 
         Assert.Equal("SshOutputTooLarge", error.ErrorId);
         Assert.Equal("ok\n", Text((await transport.ExecuteAsync("echo ok", ReadOnlyMemory<byte>.Empty, Token)).Output));
@@ -85,10 +86,13 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     [InlineData("trap '' TERM; sleep {0}; true")]
     public async Task Cancelling_a_command_does_not_wait_for_its_end_and_leaves_the_connection_usable(string command)
     {
-        await using ISshTransport transport = await Connect();
+        await using ISshTransport transport = await ConnectPatiently();
         string seconds = UniqueSeconds();
         using CancellationTokenSource cancel = new();
-        Task<SshExecResult> running = transport.ExecuteAsync(command.Replace("{0}", seconds, StringComparison.Ordinal), ReadOnlyMemory<byte>.Empty, cancel.Token);
+
+        // Input is sent only after the client has seen the channel open.
+        Task<SshExecResult> running = transport.ExecuteAsync(
+            "read -r line; " + command.Replace("{0}", seconds, StringComparison.Ordinal), "\n"u8.ToArray(), cancel.Token);
         await HangGuard.UntilAsync(() => Processes(seconds).Length > 0);
 
         await cancel.CancelAsync();
@@ -104,7 +108,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     public async Task Cancelling_a_script_ends_its_processes_on_the_host(bool timeout)
     {
         Assert.SkipUnless(fixture.Sshd.UserName == "root", "needs root on the host");
-        await using ISshTransport transport = await Connect();
+        await using ISshTransport transport = await ConnectPatiently();
         RemoteShell shell = new(transport, "infra0");
         string seconds = UniqueSeconds();
         using CancellationTokenSource cancel = new();
@@ -241,6 +245,9 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
             return null;
         }
     }
+
+    // On a clock that stands still, a channel that closes slowly does not cost the connection.
+    private Task<ISshTransport> ConnectPatiently() => new SshNetConnector { Clock = new FakeTimeProvider() }.ConnectAsync(fixture.Sshd.Target(), Token);
 
     private Task<ISshTransport> Connect() => new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
 }
