@@ -9909,6 +9909,7 @@
     </command:details>
     <maml:description>
       <maml:para>The image is the one the static pod manifest names. It is pulled with a program the host has, the first that fits its container runtime: crictl or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, docker for Docker Engine. A host that has the images already is left alone.</maml:para>
+      <maml:para>ctr gets the mirrors and certificates in containerd's config_path. It does not use containerd's registry credentials, its proxy or the deprecated setting registry.mirrors. Install crictl on a host that needs one of these.</maml:para>
       <maml:para>Every pod begins with a sandbox image (pause), and without it no static pod starts. Which one it is, the container runtime's configuration says, not kubeadm; it is a step of its own in the result.</maml:para>
       <maml:para>A registry that cannot be reached then shows here, with the program's own words, and not as a static pod that does not start.</maml:para>
     </maml:description>
@@ -10592,7 +10593,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The manifest is the one that kubeadm init phase etcd local writes, byte for byte, or is written by kubeadm on the host with -Generator Kubeadm. It is renamed into the folder, never written there: the kubelet runs every file it finds. The data directory is made with mode 0700.</maml:para>
+      <maml:para>The manifest is the one that kubeadm init phase etcd local writes, byte for byte, or is written by kubeadm on the host with -Generator Kubeadm. It is renamed into the folder, never written there: the kubelet runs every file it finds. The data directory is made with mode 0700. A manifest that differs only in the order of its flags is left as it is.</maml:para>
       <maml:para>The member's files are checked first over the same connection, and a host whose files are wrong is refused. Hosts where no etcd runs are started together, because a new cluster forms only when a majority is up.</maml:para>
       <maml:para>A member that runs and whose manifest changes is restarted, one at a time, the leader last, each only when the others have served for 5 seconds. One that does not come back gets its old manifest again, and no other is touched. Another data directory, name, peer URL or initial cluster of a member that runs or has run is refused: it would start as a new, empty one.</maml:para>
     </maml:description>
@@ -13070,6 +13071,7 @@
     </command:details>
     <maml:description>
       <maml:para>The document holds every member's client URL and the places, on the control-plane host, of etcd's CA certificate and of the API server's client certificate and key. Add controlPlaneEndpoint and the rest of the control plane's own settings to it.</maml:para>
+      <maml:para>kubeadm refuses an external etcd below a minimum version, which depends on kubeadm's patch release. If the topology's etcd is too old for the control plane, a warning shows the Update-EtcdCluster command that upgrades it.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
