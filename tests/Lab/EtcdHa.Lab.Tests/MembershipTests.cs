@@ -226,7 +226,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch watch = await ClusterWatch.StartAsync(known, staging);
 
         Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeoutSec 2"));
-        Assert.Equal("QuorumNotKept", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeoutSec 2"));
+        Assert.Equal("LocalStateStale", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeoutSec 2"));
         Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipHostCheck -HealthTimeoutSec 2"));
 
         Assert.Equal(before, known.Select(h => h.Processes()));

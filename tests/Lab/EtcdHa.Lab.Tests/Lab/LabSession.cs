@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics;
 using System.Management.Automation;
 using EtcdHa.Tests.Engine;
 
@@ -29,6 +30,7 @@ internal sealed class LabSession : IDisposable
         using PowerShell shell = _session.Create(script);
         using var output = new PSDataCollection<PSObject>();
         RuntimeException? terminating = null;
+        long start = Stopwatch.GetTimestamp();
         IAsyncResult run = shell.BeginInvoke<PSObject, PSObject>(null, output);
         if (!run.AsyncWaitHandle.WaitOne(timeout ?? DefaultTimeout))
         {
@@ -45,6 +47,8 @@ internal sealed class LabSession : IDisposable
             terminating = e;
         }
 
+        // Shows where a test spends its time (-showLiveOutput), and what ran before a failure.
+        TestContext.Current.TestOutputHelper?.WriteLine($"{Stopwatch.GetElapsedTime(start).TotalSeconds,5:f1} s  {script.Split('\n')[0]}");
         return new ScriptResult([.. output], shell.Streams, terminating);
     }
 
