@@ -48,6 +48,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     }
 
     [LabTheory]
+    [Soak]
     [InlineData(1)]
     [InlineData(5)]
     public void Of_another_size(int members)

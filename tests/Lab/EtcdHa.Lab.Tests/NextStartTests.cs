@@ -70,6 +70,7 @@ public sealed class NextStartTests : IDisposable
     }
 
     [LabFact]
+    [Soak]
     public void F02_Force_new_cluster_is_reported_blocks_a_join_and_is_removed_by_an_install()
     {
         LabHost first = Build(1)[0];

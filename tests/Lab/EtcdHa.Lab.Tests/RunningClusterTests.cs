@@ -48,6 +48,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    [Soak]
     public async Task A_member_that_runs_is_not_made_another_one_by_its_topology()
     {
         string[] before = [.. Hosts.Select(h => h.Processes())];

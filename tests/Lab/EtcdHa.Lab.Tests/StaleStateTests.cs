@@ -11,11 +11,59 @@ public sealed class StaleStateTests(OwnClusters clusters)
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
     [LabFact]
-    public void D7_Rule3_No_command_undoes_the_renewal_or_the_restore_of_a_colleague()
+    public void D7_Rule3_No_command_undoes_the_renewal_of_a_colleague()
     {
         using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
         HostChangingCommands.Prepare(stale);
         using OperatorFolder colleague = stale.Copy("-colleague");
+
+        RequireRenewalKept(stale, colleague);
+    }
+
+    [LabFact]
+    [Soak]
+    public void D7_Rule3_No_command_undoes_the_restore_of_a_colleague()
+    {
+        using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
+        HostChangingCommands.Prepare(stale);
+        using OperatorFolder colleague = stale.Copy("-colleague");
+        RequireRenewalKept(stale, colleague);
+
+        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"");
+        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Invoke-EtcdPlan"] = "EtcdPlanDrifted" });
+        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
+        stale.RequireNoDrift();
+    }
+
+    [LabFact]
+    [Soak]
+    public void A_stale_topology_brings_back_neither_the_CA_key_nor_a_schedule_and_restores_no_second_cluster()
+    {
+        using OperatorFolder colleague = OperatorFolder.Build(clusters.Reset());
+        colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 1");
+        using OperatorFolder stale = colleague.Copy("-stale");
+
+        colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 48");
+        Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
+        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
+        Assert.Equal(48, stale.Succeed("T").As<EtcdTopology>().Single().BackupSchedule!.KeepLast);
+
+        Hosts[0].Root("mv /etc/kubernetes/pki/etcd/ca.key /var/tmp/");
+        Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
+        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
+        Assert.Equal(EtcdRunOutcome.Unchanged, stale.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+        Hosts[0].Root("mv /var/tmp/ca.key /etc/kubernetes/pki/etcd/");
+
+        // The stale topology sees one stopped member with data and two empty hosts. The member that it does not know has data, too.
+        MemberData.LoseHost(Hosts[1]);
+        colleague.Succeed($"T | Repair-EtcdMember -Member infra1 -Address {LabEnvironment.Hosts(4)[3].Address} -SkipSnapshot");
+        colleague.Succeed("T | Stop-EtcdMember -Member infra0");
+        MemberData.LoseHost(Hosts[2]);
+        Assert.Equal(Stale, stale.ErrorOf("T | Restore-EtcdCluster -FromMember infra0 -ClusterName \"$(T)\""));
+    }
+
+    private static void RequireRenewalKept(OperatorFolder stale, OperatorFolder colleague)
+    {
         colleague.Succeed("T | Update-EtcdCertificate -AddSan etcd.example.org");
 
         Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
@@ -50,37 +98,5 @@ public sealed class StaleStateTests(OwnClusters clusters)
             refreshed.RefreshAsAdvisedBy("T | Install-EtcdCluster");
             Assert.Equal(EtcdRunOutcome.Unchanged, refreshed.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
         }
-
-        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"");
-        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Invoke-EtcdPlan"] = "EtcdPlanDrifted" });
-        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
-        stale.RequireNoDrift();
-    }
-
-    [LabFact]
-    [Soak]
-    public void A_stale_topology_brings_back_neither_the_CA_key_nor_a_schedule_and_restores_no_second_cluster()
-    {
-        using OperatorFolder colleague = OperatorFolder.Build(clusters.Reset());
-        colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 1");
-        using OperatorFolder stale = colleague.Copy("-stale");
-
-        colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 48");
-        Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
-        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
-        Assert.Equal(48, stale.Succeed("T").As<EtcdTopology>().Single().BackupSchedule!.KeepLast);
-
-        Hosts[0].Root("mv /etc/kubernetes/pki/etcd/ca.key /var/tmp/");
-        Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
-        stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
-        Assert.Equal(EtcdRunOutcome.Unchanged, stale.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
-        Hosts[0].Root("mv /var/tmp/ca.key /etc/kubernetes/pki/etcd/");
-
-        // The stale topology sees one stopped member with data and two empty hosts. The member that it does not know has data, too.
-        MemberData.LoseHost(Hosts[1]);
-        colleague.Succeed($"T | Repair-EtcdMember -Member infra1 -Address {LabEnvironment.Hosts(4)[3].Address} -SkipSnapshot");
-        colleague.Succeed("T | Stop-EtcdMember -Member infra0");
-        MemberData.LoseHost(Hosts[2]);
-        Assert.Equal(Stale, stale.ErrorOf("T | Restore-EtcdCluster -FromMember infra0 -ClusterName \"$(T)\""));
     }
 }
