@@ -54,6 +54,13 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ClusterOperation operation)
     {
+        // If the staging folder of the rotation is lost, the only way out is a new rotation from an empty folder. That rotation takes the
+        // trusted CAs from the hosts, so it has nothing stale to put back.
+        if (operation is RotateCa && facts.Staged is { Authority: null, IsRotatingCa: false })
+        {
+            return null;
+        }
+
         // The staging folder of the rotation has the right certificates for each pass, so most commands work with that folder.
         bool isRefused = facts.Staged.IsRotatingCa
             ? operation is Upgrade or AddMember or ChangeMember
