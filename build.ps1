@@ -240,7 +240,9 @@ function Invoke-Test {
         New-OlderPowerShellJob 7.4 '-Tls12'
         New-OlderPowerShellJob 7.5
     )
-    Complete-Test (Invoke-OnLab -Local ($core, $cmdlets | ForEach-Object { New-XunitJob $_ $_ $short }) -OnHosts $onHosts)
+    # Many integration tests of the core wait for other processes, so they get more threads than there are cores.
+    $local = (New-XunitJob $core $core ($short + '-maxThreads', '2.0x')), (New-XunitJob $cmdlets $cmdlets $short)
+    Complete-Test (Invoke-OnLab -Local $local -OnHosts $onHosts)
 }
 
 function Invoke-Soak {

@@ -9,7 +9,6 @@ using EtcdHa.Core.Tests.Runs;
 namespace EtcdHa.Core.Tests.Quorum;
 
 [Integration]
-[Collection(KubeletPort.Users)]
 public sealed class CrashBackOffTests
 {
     private const string Current =
