@@ -107,7 +107,7 @@ public sealed class ClosingChannelTests(SshdFixture fixture) : IClassFixture<Ssh
         var key = new PrivateKeyAuthenticationMethod(sshd.UserName, new PrivateKeyFile(sshd.PathOf("user")));
         var client = new SshClient(new ConnectionInfo("127.0.0.1", sshd.Port, sshd.UserName, key) { LoggerFactory = log });
         await client.ConnectAsync(Token);
-        return new(sshd.Target(), client, null);
+        return new(sshd.Target(), client, null, TimeProvider.System);
     }
 
     /// <param name="beforeSend">Runs on the sending thread, with the message's name and the channel messages sent so far.</param>
