@@ -1,5 +1,6 @@
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Quorum;
+using EtcdHa.Core.StaticPods;
 using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumStep;
 
@@ -153,6 +154,37 @@ public sealed partial class QuorumRuleTests
         Assert.Equal(7, Change(view, (m, i) => m with { Health = m.Health! with { StorageVersion = versions[i] } }).DataMinor);
         Assert.Equal([false, true, true], view.Quorum.Members.Select(ClusterView.Works));
         Assert.Equal([true, false, true], View("NNN").Mended([members[0], members[2]]).Quorum.Members.Select(ClusterView.Works));
+    }
+
+    [Fact]
+    public void A_member_that_does_not_answer_has_no_alarms()
+        => Assert.Empty(Change(View("NSS"), (m, _) => m with { Health = null }).Alarms);
+
+    [Fact]
+    public void The_removal_of_a_member_that_is_down_keeps_the_cluster_stable()
+    {
+        var second = TimeSpan.FromSeconds(1);
+
+        Assert.Equal(second, View("SS").After(View("SSN"), second).SteadyFor);
+        Assert.Equal(TimeSpan.Zero, View("SS").After(View("SSS"), second).SteadyFor);
+    }
+
+    [Fact]
+    public void A_disruption_of_one_member_does_not_include_a_member_whose_ID_is_unknown()
+    {
+        ClusterView view = Change(View("SSN"), (m, i) => i == 2 ? m with { Id = null } : m);
+
+        Assert.Equal(["infra0"], new Disturbance(Restart, view.Quorum.Topology.Members[0]).In(view).Select(m => m.Name));
+    }
+
+    [Fact]
+    public void A_downgrade_is_not_refused_while_the_storage_version_of_a_running_member_is_unknown()
+    {
+        ClusterView view = Change(
+            View("NSS"), (m, i) => m with { Health = i == 0 ? null : Health() with { Version = "3.6.11", StorageVersion = i == 1 ? "3.6.0" : null } });
+        EtcdTopology topology = view.Quorum.Topology with { ImageTag = "3.5.32-0" };
+
+        Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), Fit, view));
     }
 
     private static EtcdEndpointHealth Health() => new() { Endpoint = "", Healthy = true, Took = default };

@@ -354,6 +354,25 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
+    public void A_CA_rotation_whose_staging_folder_is_lost_starts_again_from_an_empty_folder()
+    {
+        InspectedHost both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
+        ClusterFacts facts = With(Healthy(), Recording(both, OperationKind.CaRotation)) with { Staged = new("/staging") };
+
+        AssertRefuses(UnfinishedRule.OfOthers, facts, Unfinished, AllButRoutineAnd(ScheduleBackups, RotateCa));
+    }
+
+    [Fact]
+    public void A_refused_change_of_the_minor_version_names_the_topology()
+    {
+        ClusterFacts facts = With(Healthy(), [.. Enumerable.Range(0, 3).Select(i => Host(Three with { ImageTag = "3.4.23-0" }, i))]);
+
+        EtcdHaException? refusal = FreshnessRule.OfContent(facts, new(Install, Three.Members));
+
+        Assert.Equal(("MinorVersionChange", facts.Topology), (refusal?.ErrorId, refusal?.Subject));
+    }
+
+    [Fact]
     public void An_unfinished_upgrade_keeps_its_last_old_member()
     {
         ClusterOperation[] allowed = [Upgrade, Restore, RenewCertificates, ConfigureClients, ScheduleBackups];

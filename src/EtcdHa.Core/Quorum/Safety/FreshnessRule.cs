@@ -94,7 +94,8 @@ internal static class FreshnessRule
     private static IEnumerable<string> Decisions(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
-        if (facts.Staged.Topology is not { } applied || !facts.IsBootstrapped
+        EtcdTopology? applied = facts.Staged.Topology;
+        if (applied is null || !facts.IsBootstrapped
             || operation is not (Install or CopyFiles or Upgrade or AddMember or RemoveMember or RepairMember or ChangeMember or Restore
                 or RotateCa))
         {
