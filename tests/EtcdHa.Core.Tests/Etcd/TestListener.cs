@@ -51,8 +51,11 @@ internal sealed class TestListener : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
+
+        // An accept that is still pending fails with a socket error if the listener stops first.
+        await _accepting;
         _listener.Stop();
-        await Task.WhenAll(_connections.Append(_accepting));
+        await Task.WhenAll(_connections);
         _stop.Dispose();
     }
 
