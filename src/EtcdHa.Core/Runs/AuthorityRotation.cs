@@ -36,6 +36,9 @@ internal sealed class AuthorityRotation(
     /// <summary>Saves the data of a cluster that serves, before its rotation begins; null: nobody does.</summary>
     public Func<CancellationToken, Task>? Save { get; init; }
 
+    /// <summary>Records a new rotation on the hosts. It runs after all checks, so a refused run leaves an earlier record as it is.</summary>
+    public Func<CancellationToken, Task> Record { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>The API servers on the control plane hosts.</summary>
     public RotationApiServers ApiServers { get; init; } = new([], TimeSpan.Zero, events, clock);
 
@@ -198,6 +201,7 @@ internal sealed class AuthorityRotation(
         }
 
         EtcdTopology wanted = topology with { KeyAlgorithm = settings.KeyAlgorithm ?? topology.KeyAlgorithm };
+        await Record(cancellationToken);
         await _rotation.BeginAsync(wanted, clock.GetUtcNow(), cancellationToken);
     }
 

@@ -69,6 +69,11 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter SkipSnapshot { get; set; }
 
+    /// <summary>Starts a new rotation although the hosts record an unfinished one. Use this, with an empty staging folder, only if the
+    /// staging folder of that rotation is lost: afterwards, it can be neither finished nor undone.</summary>
+    [Parameter(ParameterSetName = Forward)]
+    public SwitchParameter AbandonUnfinished { get; set; }
+
     /// <summary>Leads back to the old CA.</summary>
     [Parameter(Mandatory = true, ParameterSetName = Back)]
     public SwitchParameter Undo { get; set; }
@@ -84,7 +89,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
 
     private protected override string Activity => "Replacing the certificate authority";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.RotateCa, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -149,11 +155,13 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         Governor governor = cluster.Governor(health, ThisRun, new GovernorSettings { Health = time });
         using CertificateRenewal renewal = cluster.Renewal(
             topology, new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = time });
+        bool isRecorded = false;
         var rotation = new AuthorityRotation(
             topology, cluster.StagingPath, cluster.Hosts, health, governor, renewal, clients, settings, cluster.Events,
             cluster.Pipeline.WriteObject, TimeProvider.System)
         {
             Save = SkipSnapshot ? null : token => cluster.SaveFirstAsync(topology, [], token),
+            Record = RecordAsync,
             ApiServers = new(servers, time, cluster.Events, TimeProvider.System),
         };
         bool isOver = await rotation.IsOverAsync(cancellationToken);
@@ -187,8 +195,11 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         }
 
         await governor.LockAsync(topology.Members, cancellationToken);
-        string finish = $"Update-EtcdCertificateAuthority, with the staging folder {cluster.StagingPath} of {ThisRun.Owner}";
-        await OperationRecord.BeginAsync(cluster.Hosts, OperationKind.CaRotation, finish, cancellationToken);
+        if (begun is not null)
+        {
+            await RecordAsync(cancellationToken);
+        }
+
         try
         {
             if (await rotation.RunAsync(passes, cancellationToken))
@@ -198,10 +209,17 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         }
         finally
         {
-            if (!cancellationToken.IsCancellationRequested && new StagedRotation(new(cluster.StagingPath)).Begun is null)
+            if (isRecorded && !cancellationToken.IsCancellationRequested && new StagedRotation(new(cluster.StagingPath)).Begun is null)
             {
                 await OperationRecord.EndAsync(cluster.Hosts, OperationKind.CaRotation, cancellationToken);
             }
+        }
+
+        Task RecordAsync(CancellationToken token)
+        {
+            isRecorded = true;
+            string finish = $"Update-EtcdCertificateAuthority, with the staging folder {cluster.StagingPath} of {ThisRun.Owner}";
+            return OperationRecord.BeginAsync(cluster.Hosts, OperationKind.CaRotation, finish, token);
         }
     }
 }

@@ -354,12 +354,15 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
-    public void A_CA_rotation_whose_staging_folder_is_lost_starts_again_from_an_empty_folder()
+    public void A_CA_rotation_whose_staging_folder_is_lost_is_abandoned_only_on_request()
     {
         InspectedHost both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
         ClusterFacts facts = With(Healthy(), Recording(both, OperationKind.CaRotation)) with { Staged = new("/staging") };
 
-        AssertRefuses(UnfinishedRule.OfOthers, facts, Unfinished, AllButRoutineAnd(ScheduleBackups, RotateCa));
+        AssertRefuses(UnfinishedRule.OfOthers, facts, Unfinished, AllButRoutineAnd(ScheduleBackups));
+        Assert.Null(UnfinishedRule.OfOthers(facts, new(RotateCa, Three.Members) { MayAbandonRotation = true }));
+        Assert.Contains("-AbandonUnfinished", Text(UnfinishedRule.OfOthers, facts, RotateCa));
+        Assert.DoesNotContain("-AbandonUnfinished", Text(UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Upgrade));
     }
 
     [Fact]

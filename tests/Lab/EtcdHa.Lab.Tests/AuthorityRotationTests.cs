@@ -70,7 +70,9 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
 
         await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
         Directory.Delete(lost, recursive: true);
-        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
+        const string Rotate = "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
+        Assert.StartsWith("OperationUnfinished,", Assert.Single(session.Run(Rotate).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", Patience);
 
         Assert.Equal(9, result.RequireNoErrors().Output.Count);
         Assert.Contains(result.Warnings, w => w.Contains("go on working without it", StringComparison.Ordinal));

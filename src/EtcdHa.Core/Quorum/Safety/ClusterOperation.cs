@@ -49,5 +49,8 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// <summary>True if the operator accepts that removing or replacing the member makes an unfinished upgrade final.</summary>
     public bool MayFinishUpgrade { get; init; }
 
+    /// <summary>True if the operator gives up an unfinished CA rotation whose staging folder is lost, and starts another.</summary>
+    public bool MayAbandonRotation { get; init; }
+
     public bool IsAimedAt(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
 }

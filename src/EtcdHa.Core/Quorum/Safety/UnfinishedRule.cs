@@ -50,24 +50,26 @@ internal static class UnfinishedRule
 
     public static EtcdHaException? OfOthers(ClusterFacts facts, ChangeRequest request)
         => request.Operation is Auxiliary or Operate or Stop or UninstallCluster or ConfigureKubelet ? null
-            : OfCaRotation(facts, request.Operation) ?? OfUpgrade(facts, request) ?? OfMemberChange(facts, request.Operation);
+            : OfCaRotation(facts, request) ?? OfUpgrade(facts, request) ?? OfMemberChange(facts, request.Operation);
 
-    private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ClusterOperation operation)
+    private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // If the staging folder of the rotation is lost, the only way out is a new rotation from an empty folder. That rotation takes the
-        // trusted CAs from the hosts, so it has nothing stale to put back.
-        if (operation is RotateCa && facts.Staged is { Authority: null, IsRotatingCa: false })
+        // If the staging folder of the rotation is lost, the only way out is a new rotation. A lost folder looks like a mistyped path, and
+        // the new rotation makes the first one impossible to finish or undo, so the operator has to ask for it.
+        if (request.MayAbandonRotation)
         {
             return null;
         }
 
         // The staging folder of the rotation has the right certificates for each pass, so most commands work with that folder.
         bool isRefused = facts.Staged.IsRotatingCa
-            ? operation is Upgrade or AddMember or ChangeMember
-            : operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
+            ? request.Operation is Upgrade or AddMember or ChangeMember
+            : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
                 && facts.Members.Any(h => Pem.Certificates(h.Authority?.Pem ?? "").Count > 1);
         string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
-        return isRefused ? Unfinished(facts, "CA rotation", finish, "Update-EtcdCertificateAuthority -Undo") : null;
+        string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
+            : ". If that staging folder is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder");
+        return isRefused ? Unfinished(facts, "CA rotation", finish, undo) : null;
     }
 
     private static EtcdClusterException? OfUpgrade(ClusterFacts facts, ChangeRequest request)
