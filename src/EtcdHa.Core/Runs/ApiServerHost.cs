@@ -46,8 +46,19 @@ internal sealed class ApiServerHost(
     public async Task InspectAsync(CancellationToken cancellationToken)
         => Found = await session.AskAsync(HostApiServer.Query, cancellationToken);
 
-    public async Task<bool> IsReadyAsync(CancellationToken cancellationToken)
-        => await ApiServerHealth.ProblemAsync(connect, UrlOf(Found.Manifest), cancellationToken) is null;
+    public async Task<bool?> IsReadyAsync(CancellationToken cancellationToken)
+    {
+        bool isConnected = false;
+        string? problem = await ApiServerHealth.ProblemAsync(ConnectAsync, UrlOf(Found.Manifest), cancellationToken);
+        return isConnected ? problem is null : null;
+
+        async Task<ISshTransport> ConnectAsync(CancellationToken token)
+        {
+            ISshTransport transport = await connect(token);
+            isConnected = true;
+            return transport;
+        }
+    }
 
     /// <exception cref="EtcdHostException"><c>ApiServerNotRestarted</c>.</exception>
     public void RequireRestartable()

@@ -5,35 +5,35 @@ internal interface IApiServer
 {
     string HostName { get; }
 
-    Task<bool> IsReadyAsync(CancellationToken cancellationToken);
+    /// <returns>Null if the login to its host fails.</returns>
+    Task<bool?> IsReadyAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>Works on the API servers of a control plane one at a time, so that one of them stays ready.</summary>
-/// <param name="servers">All API servers that could be inspected, including those that are not worked on.</param>
+/// <param name="servers">All API servers, including those that are not worked on.</param>
 /// <param name="timeout">How long to wait for another API server to become ready.</param>
-/// <param name="unreachable">The number of control plane hosts that could not be inspected. Their API servers count as not ready.</param>
-internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSpan timeout, TimeProvider clock, int unreachable = 0)
+internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSpan timeout, TimeProvider clock)
 {
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private bool IsSingle => servers.Count + unreachable == 1;
+    private bool IsSingle => servers.Count == 1;
 
     /// <summary>The sentence that a confirmation of a restart ends with; empty if there are several API servers.</summary>
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>Begins with the API servers that are not ready, and stops at the first failure.</summary>
-    /// <param name="restarts">Whether <paramref name="apply"/> restarts an API server.</param>
+    /// <param name="needsOther">Whether another API server must be ready before <paramref name="apply"/> restarts this one.</param>
     /// <param name="apply">Changes an API server. Throws unless the API server is ready afterwards.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>.</exception>
     public async Task RunAsync<T>(
-        IReadOnlyList<T> chosen, Func<T, bool> restarts, Func<T, Task> apply, CancellationToken cancellationToken)
+        IReadOnlyList<T> chosen, Func<T, bool> needsOther, Func<T, Task> apply, CancellationToken cancellationToken)
         where T : IApiServer
     {
-        bool[] ready = await Task.WhenAll(chosen.Select(server => server.IsReadyAsync(cancellationToken)));
-        foreach ((T server, _) in chosen.Zip(ready).OrderBy(pair => pair.Second))
+        bool?[] ready = await Task.WhenAll(chosen.Select(server => server.IsReadyAsync(cancellationToken)));
+        foreach ((T server, _) in chosen.Zip(ready).OrderBy(pair => pair.Second != false))
         {
-            if (restarts(server) && !IsSingle)
+            if (needsOther(server) && !IsSingle)
             {
                 await WaitUntilNotLastAsync(server, cancellationToken);
             }
@@ -47,9 +47,9 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         IApiServer[] others = [.. servers.Where(other => other.HostName != server.HostName)];
         long start = clock.GetTimestamp();
         while (!(await Task.WhenAll(others.Select(other => other.IsReadyAsync(cancellationToken)))).Contains(true)
-            && await server.IsReadyAsync(cancellationToken))
+            && await server.IsReadyAsync(cancellationToken) != false)
         {
-            if (others.Length == 0 || clock.GetElapsedTime(start) >= timeout)
+            if (clock.GetElapsedTime(start) >= timeout)
             {
                 throw new EtcdHostException("ApiServerLastReady", server.HostName) { Subject = server.HostName };
             }

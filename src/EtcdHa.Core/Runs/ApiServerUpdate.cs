@@ -59,7 +59,7 @@ internal sealed class ApiServerUpdate(
         }
     }
 
-    public Task<bool> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
+    public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
 
     /// <summary>Brings what differs, and sees the API server live with it.</summary>
     /// <param name="member">Whose client certificate is taken.</param>

@@ -46,9 +46,13 @@ internal sealed class AuthorityRotation(
     private bool IsApiServerRestartPending
         => _rotation.Begun is null or EtcdAuthorityPass.Trust && (!settings.IsBack || _rotation.WasOldDropped);
 
+    // An interrupted replacement of an expired CA resumes as the last pass. Its API servers may still trust only the expired CA.
+    private bool IsExpiredCaBeingDropped => _rotation.Begun == EtcdAuthorityPass.Drop
+        && CertificateDocument.TryRead(_rotation.LeavingPem, out _)?.NotAfter < clock.GetUtcNow();
+
     /// <summary>Whether these passes restart the API servers. Call <see cref="IsOverAsync"/> first.</summary>
     public bool RestartsApiServers(IEnumerable<EtcdAuthorityPass> passes)
-        => _isOver || (passes.Contains(EtcdAuthorityPass.Leaves) && IsApiServerRestartPending);
+        => _isOver || IsExpiredCaBeingDropped || (passes.Contains(EtcdAuthorityPass.Leaves) && IsApiServerRestartPending);
 
     /// <summary>Takes passes, in order. A member that fails is told of and ends them; the next run goes on there.</summary>
     /// <returns>True when none failed.</returns>
@@ -165,11 +169,14 @@ internal sealed class AuthorityRotation(
             ("Renewing the API servers' client", BringToClientsAsync),
             ("Letting the members trust the new CA alone", token => TrustAsync(pass, token)),
             ("Bringing the new CA to the control plane", BringToClientsAsync),
-            ("Checking the API servers", token => ApiServers.RestartUnreadyAsync(_files.OfApiServer, token)),
+            ("Checking the API servers", RestartAfterExpiryAsync),
             ("Comparing the members' data", CompareDataAsync),
             ("Deleting the old CA's key", ForgetAsync),
         ],
     };
+
+    private Task RestartAfterExpiryAsync(CancellationToken cancellationToken)
+        => IsExpiredCaBeingDropped ? ApiServers.RestartAsync(_files.OfApiServer, cancellationToken) : Task.CompletedTask;
 
     private async Task MakeAsync(CancellationToken cancellationToken)
     {

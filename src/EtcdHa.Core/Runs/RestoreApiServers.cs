@@ -14,7 +14,6 @@ internal sealed class RestoreApiServers(
     private readonly List<ApiServerHost> _servers = [];
     private readonly List<string> _restarted = [];
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
-    private int _unreachable;
 
     /// <summary>The end of the restore's confirmation.</summary>
     public string Effect => Restartable.Length == 0 ? ""
@@ -42,7 +41,7 @@ internal sealed class RestoreApiServers(
 
     private ApiServerHost[] Restartable => [.. _servers.Where(server => server.RestartObstacle is null)];
 
-    private ApiServerRollout Rollout => new(_servers, timeout, clock, _unreachable);
+    private ApiServerRollout Rollout => new(_servers, timeout, clock);
 
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
@@ -58,31 +57,34 @@ internal sealed class RestoreApiServers(
             catch (EtcdHaException e)
             {
                 bool isInspected = _servers.Count > known;
-                _unreachable += isInspected ? 0 : 1;
                 _failures.Add((isInspected ? _servers[^1].HostName : target.ToString(), e));
                 events.Warning($"The API server on {_failures[^1].Host} will not be restarted after the restore. {e.Message}");
             }
         }
     }
 
-    /// <summary>Restarts the API servers one at a time. The first failure stops the restarts and becomes <see cref="Failure"/>.</summary>
-    public async Task RestartAsync(CancellationToken cancellationToken)
+    /// <summary>Restarts the API servers one at a time. If a ready API server does not come back, the others are left running. An API
+    /// server that was not ready before does not hold the others up. Every failure becomes part of <see cref="Failure"/>.</summary>
+    public Task RestartAsync(CancellationToken cancellationToken)
     {
-        ApiServerHost[] servers = Restartable;
-        try
-        {
-            await Rollout.RunAsync(servers, _ => true, RestartOneAsync, cancellationToken);
-        }
-        catch (EtcdHaException e)
-        {
-            _failures.Add((servers.Select(server => server.HostName).Except(_restarted).First(), e));
-        }
+        // The last ready API server restarts too: a short outage is better than a cache with data from before the restore.
+        bool isStopped = false;
+        return Rollout.RunAsync(Restartable, _ => false, server => isStopped ? Task.CompletedTask : ApplyAsync(server), cancellationToken);
 
-        async Task RestartOneAsync(ApiServerHost server)
+        async Task ApplyAsync(ApiServerHost server)
         {
+            bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
             events.Progress(null, $"Restarting the API server on {server.HostName}");
-            await server.RestartAsync(cancellationToken);
-            _restarted.Add(server.HostName);
+            try
+            {
+                await server.RestartAsync(cancellationToken);
+                _restarted.Add(server.HostName);
+            }
+            catch (EtcdHaException e)
+            {
+                _failures.Add((server.HostName, e));
+                isStopped = wasReady;
+            }
         }
     }
 

@@ -6,8 +6,6 @@ namespace EtcdHa.Core.Runs;
 /// <param name="hosts">The control plane hosts, inspected.</param>
 internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, TimeSpan timeout, RunEvents events, TimeProvider clock)
 {
-    private const int ReadinessAttempts = 10;
-
     private ApiServerHost[] Restartable => [.. hosts.Where(host => host.RestartObstacle is null)];
 
     private ApiServerRollout Rollout => new([.. hosts.Where(host => host.Exists)], timeout, clock);
@@ -45,37 +43,8 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
             => IsDue(host) ? RestartAsync(host, cancellationToken) : host.RequireReadyAsync([], cancellationToken);
     }
 
-    /// <summary>Restarts only API servers that started before the CA file changed and stay unready. A run that was interrupted while it
-    /// replaced an expired CA leaves them in that state.</summary>
-    public async Task RestartUnreadyAsync(string caFile, CancellationToken cancellationToken)
-    {
-        foreach (ApiServerHost host in Restartable)
-        {
-            if (await IsStaleAsync(host, caFile, cancellationToken) && await StaysUnreadyAsync(host, cancellationToken))
-            {
-                await RestartAsync(host, cancellationToken);
-            }
-        }
-    }
-
     private static Task<bool> IsStaleAsync(ApiServerHost host, string caFile, CancellationToken cancellationToken)
         => host.Session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, caFile), cancellationToken);
-
-    // A healthy API server can be unready for a moment after an etcd member has restarted.
-    private async Task<bool> StaysUnreadyAsync(ApiServerHost host, CancellationToken cancellationToken)
-    {
-        for (int attempt = 0; attempt < ReadinessAttempts; attempt++)
-        {
-            if (await host.IsReadyAsync(cancellationToken))
-            {
-                return false;
-            }
-
-            await Task.Delay(ApiServerRollout.Pause, clock, cancellationToken);
-        }
-
-        return true;
-    }
 
     private Task<EtcdStepResult[]> RestartAsync(ApiServerHost host, CancellationToken cancellationToken)
     {

@@ -5,22 +5,22 @@ namespace EtcdHa.Core.Tests.Runs;
 public sealed class ApiServerRolloutTests
 {
     // A server is "name" when it is ready and "name-" when it is not. "name!" does not come back, and "name=" needs no restart.
+    // The host of "name?" cannot be reached.
     [Theory]
-    [InlineData("a b c", 0, "a b c", null)]
-    [InlineData("a b- c", 0, "b a c", null)]
-    [InlineData("a- b-", 0, "a b", null)]
-    [InlineData("a", 0, "a", null)]
-    [InlineData("a b! c", 0, "a b", "ApiServerNotBack")]
-    [InlineData("a b-=! c", 0, "", "ApiServerNotBack")]
-    [InlineData("a b", 1, "a b", null)]
-    [InlineData("a-", 1, "a", null)]
-    [InlineData("a=", 1, "", null)]
-    [InlineData("a", 1, "", "ApiServerLastReady")]
-    public async Task Servers_restart_one_at_a_time_and_the_last_ready_one_stays_up(string given, int unreachable, string restarted, string? errorId)
+    [InlineData("a b c", "a b c", null)]
+    [InlineData("a b- c", "b a c", null)]
+    [InlineData("a- b-", "a b", null)]
+    [InlineData("a", "a", null)]
+    [InlineData("a b! c", "a b", "ApiServerNotBack")]
+    [InlineData("a b-=! c", "", "ApiServerNotBack")]
+    [InlineData("a b?", "", "ApiServerLastReady")]
+    [InlineData("a? b-=", "a", null)]
+    [InlineData("a? b?", "", "ApiServerLastReady")]
+    public async Task Servers_restart_one_at_a_time_and_the_last_ready_one_stays_up(string given, string restarted, string? errorId)
     {
         FakeServer[] servers = [.. given.Split(' ').Select(text => new FakeServer(text))];
 
-        Assert.Equal((restarted, errorId), await RunAsync(new(servers, TimeSpan.Zero, TimeProvider.System, unreachable), servers));
+        Assert.Equal((restarted, errorId), await RunAsync(new(servers, TimeSpan.Zero, TimeProvider.System), servers));
     }
 
     [Theory]
@@ -34,14 +34,13 @@ public sealed class ApiServerRolloutTests
     }
 
     [Theory]
-    [InlineData(1, 0, true)]
-    [InlineData(2, 0, false)]
-    [InlineData(1, 1, false)]
-    public void Only_a_single_server_has_an_outage_notice(int reachable, int unreachable, bool hasNotice)
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Only_a_single_server_has_an_outage_notice(int count, bool hasNotice)
     {
-        FakeServer[] servers = [.. Enumerable.Range(0, reachable).Select(i => new FakeServer($"{i}"))];
+        FakeServer[] servers = [.. Enumerable.Range(0, count).Select(i => new FakeServer($"{i}"))];
 
-        Assert.Equal(hasNotice, new ApiServerRollout(servers, TimeSpan.Zero, TimeProvider.System, unreachable).OutageNotice.Length > 0);
+        Assert.Equal(hasNotice, new ApiServerRollout(servers, TimeSpan.Zero, TimeProvider.System).OutageNotice.Length > 0);
     }
 
     private static async Task<(string Restarted, string? ErrorId)> RunAsync(ApiServerRollout rollout, FakeServer[] chosen)
@@ -58,7 +57,7 @@ public sealed class ApiServerRolloutTests
             }
 
             server.IsReady = server.ComesBack;
-            return server.IsReady ? Task.CompletedTask : throw new EtcdHostException("ApiServerNotBack", server.HostName, 0, "");
+            return server.ComesBack ? Task.CompletedTask : throw new EtcdHostException("ApiServerNotBack", server.HostName, 0, "");
         }
     }
 
@@ -66,12 +65,12 @@ public sealed class ApiServerRolloutTests
     {
         public string HostName { get; } = text[..1];
 
-        public bool IsReady { get; set; } = !text.Contains('-');
+        public bool? IsReady { get; set; } = text.Contains('?') ? null : !text.Contains('-');
 
         public bool ComesBack { get; } = !text.Contains('!');
 
         public bool NeedsRestart { get; } = !text.Contains('=');
 
-        public Task<bool> IsReadyAsync(CancellationToken cancellationToken) => Task.FromResult(IsReady);
+        public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => Task.FromResult(IsReady);
     }
 }
