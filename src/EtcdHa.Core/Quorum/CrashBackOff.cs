@@ -39,26 +39,41 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
             ? ClearAsync(member, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Restarts the kubelet if the member's etcd is not running and is in the back-off. The kubelet of a Kubernetes node is
-    /// never restarted, and neither is one whose etcd must not start (<see cref="NextStartRule"/>).</summary>
+    /// <summary>Clears the back-off if there is one. A failure is only a warning: the caller's wait goes on, and so does its rollback.</summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        string? backOff = await hosts.TryAskAsync(member, Query, QueryTime, cancellationToken);
-        HostEtcd? host = string.IsNullOrEmpty(backOff) ? null
-            : await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), QueryTime, cancellationToken);
-        if (host is not { Own.Count: 0, Manifest: not null, IsKubeletRunning: true }
-            || NextStartRule.Refusal(hosts.NameOf(member), topology, member, host) is not null)
+        try
         {
-            _checkedAt[member.Name] = clock.GetTimestamp();
-            return;
+            bool isCleared = !string.IsNullOrEmpty(await hosts.TryAskAsync(member, Query, QueryTime, cancellationToken))
+                && await TryClearAsync(await hosts.OpenAsync(member, cancellationToken), topology, member, log, cancellationToken);
+            _checkedAt[member.Name] = isCleared ? null : clock.GetTimestamp();
+        }
+        catch (EtcdHaException e)
+        {
+            _checkedAt[member.Name] = null;
+            log.Warning($"{member}: the kubelet's crash back-off could not be cleared, so etcd may start up to five minutes later. {e.Message}");
+        }
+    }
+
+    /// <summary>Restarts the kubelet if the member's etcd is not running and is in the back-off. The kubelet of a Kubernetes node is
+    /// never restarted, and neither is one whose etcd must not start (<see cref="NextStartRule"/>).</summary>
+    /// <returns>True if the kubelet was restarted.</returns>
+    public static async Task<bool> TryClearAsync(
+        HostSession session, EtcdTopology topology, EtcdMember member, OperationLog log, CancellationToken cancellationToken)
+    {
+        string backOff = await session.AskAsync(Query, cancellationToken);
+        HostEtcd? host = backOff.Length == 0 ? null : await session.AskAsync(HostEtcd.Query(topology, member), cancellationToken);
+        if (host is not { Own.Count: 0, Manifest: not null, IsKubeletRunning: true }
+            || NextStartRule.Refusal(session.HostName, topology, member, host) is not null)
+        {
+            return false;
         }
 
-        _checkedAt[member.Name] = null;
         log.Verbose($"{member}: etcd is in the kubelet's crash back-off ({backOff}). Restarting the kubelet to clear the back-off. "
             + "Running containers are not stopped.");
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
         RemoteOutput restarted = await session.ChangeAsync(
             "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", RestartTime, cancellationToken);
         restarted.ThrowIfFailed();
+        return true;
     }
 }

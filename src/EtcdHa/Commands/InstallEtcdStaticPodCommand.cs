@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
+using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Quorum.Safety;
 using EtcdHa.Core.Staging;
 
@@ -57,7 +58,14 @@ public sealed class InstallEtcdStaticPodCommand : GovernedCommand
     {
         ExpectedFiles? expected = SkipFileCheck ? null : StagedMember.Expect(work.StagingPath, work.Member, includesCaKey: false);
         MemberSite site = work.Site(session) with { Settings = new EtcdPlanSettings { StaleData = StaleData } };
-        output.Write(await StaticPodInstaller.InstallAsync(
-            session, site, expected, Generator, new StepTools(output.Log, watch), cancellationToken));
+        EtcdStaticPod pod = await StaticPodInstaller.InstallAsync(
+            session, site, expected, Generator, new StepTools(output.Log, watch), cancellationToken);
+        if (pod.Status == EtcdChange.Unchanged)
+        {
+            // An earlier step of the pipeline may have repaired the file that made etcd crash.
+            await CrashBackOff.TryClearAsync(session, work.Topology, work.Member, output.Log, cancellationToken);
+        }
+
+        output.Write(pod);
     }
 }

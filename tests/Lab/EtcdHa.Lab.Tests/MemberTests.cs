@@ -74,11 +74,13 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         const string Crash = $"{Plant}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 5m0s'; do sleep 0.2; done";
         LabHost host = Hosts[2];
 
-        foreach ((string fault, string command) in new[] { (Plant, "Restart-EtcdMember -Member infra2"), (Crash, "Start-EtcdMember -Member infra2"), (Crash, "Install-EtcdCluster") })
+        foreach ((string fault, string command) in new[] { (Plant, "Restart-EtcdMember -Member infra2"), (Crash, "Start-EtcdMember -Member infra2"), (Crash, "Install-EtcdCluster"), (Crash, "Install-EtcdStaticPod") })
         {
             host.Root(fault);
 
             Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+
+            RequireHealthy();
 
             // The stand-in's longest back-off is 30 s, so a command that only waits succeeds too. It leaves the count at 10.
             Assert.DoesNotContain("10", host.Root("cut -d' ' -f1 /run/kubelet-standin/back-off/* 2>/dev/null || :").Split('\n'));
