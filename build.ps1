@@ -87,7 +87,11 @@ function Invoke-Build {
 }
 
 function Test-LabPossible {
-    $IsLinux -and [Environment]::UserName -eq 'root'
+    $IsLinux -and [Environment]::UserName -eq 'root' -and (Test-Path /etc/debian_version)
+}
+
+function Test-Conda {
+    [bool] (Get-Command micromamba, conda -CommandType Application -ErrorAction Ignore)
 }
 
 # The command of a lab beside that of -Task Lab.
@@ -101,13 +105,6 @@ function Start-Lab {
     param([string[]] $Command, [int] $HostCount)
     Invoke-Quietly @Command down
     Invoke-Quietly @Command up --hosts $HostCount
-}
-
-# Prepares real Kubernetes for the lab. Returns nothing on success, and otherwise the reason in one line.
-function Install-LabKubernetes {
-    param([string] $Version = 'real')
-    $log = & $lab fetch $Version 2>&1
-    if ($LASTEXITCODE -ne 0) { "$($log | Select-Object -Last 1)" -replace '^lab: ' }
 }
 
 # xUnit's test projects are programs of their own.
@@ -142,8 +139,9 @@ function New-PesterJob {
 # The core of the acceptance tests on an older PowerShell.
 function New-OlderPowerShellJob {
     param([string] $Version, [string[]] $Argument = @())
-    try { $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell" }
-    catch { return @{ Name = "acceptance-$Version"; Skip = "$_" } }
+    if (-not $IsLinux) { return @{ Name = "acceptance-$Version"; Skip = "PowerShell $Version is installed only on Linux" } }
+    if ($Version -eq '7.5' -and -not (Test-Conda)) { return @{ Name = "acceptance-$Version"; Skip = 'needs micromamba or conda on the PATH' } }
+    $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell"
     New-PesterJob "acceptance-$Version" $program ($Argument + '-Core', '-PowerShellVersion', $Version)
 }
 
@@ -187,9 +185,10 @@ function Initialize-Test {
 
     'Preparing the lab'
     Invoke-Quietly $lab tools
-    foreach ($kubernetes in 'real', '1.17.5') {
-        Install-LabKubernetes $kubernetes | ForEach-Object { Write-Warning "The tests that need Kubernetes ($kubernetes) are skipped: $_" }
-    }
+
+    # Tests are skipped only if there is no source of Kubernetes. Any other failure here ends the run.
+    if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { Invoke-Quietly $lab fetch real }
+    if (Test-Conda) { Invoke-Quietly $lab fetch 1.17.5 }
 }
 
 function Complete-Test {
@@ -293,11 +292,12 @@ function Invoke-Lab {
     Invoke-Build src/EtcdHa @('-c', $Configuration, '-p:RunAnalyzers=false')
     'Starting three hosts. The first run also downloads and builds their disks.'
     $null = & $lab status 2>&1
-    $kubelet = if ($LASTEXITCODE -ne 0) {
+    $kubelet = @()
+    if ($LASTEXITCODE -ne 0) {
         # No lab is up, so the kubelet can be chosen.
-        $reason = Install-LabKubernetes
-        if ($reason) { Write-Host "Using the stand-in kubelet, because real Kubernetes is not available: $reason" }
-        '--kubelet', ($reason ? 'stand-in' : 'real')
+        $log = & $lab fetch real 2>&1
+        if ($LASTEXITCODE -eq 0) { $kubelet = '--kubelet', 'real' }
+        else { Write-Host "Using the stand-in kubelet: $("$($log | Select-Object -Last 1)" -replace '^lab: ')" }
     }
     Invoke-Quietly $lab up @kubelet
     # A cluster is bootstrapped once, so new hosts need a new staging folder.
