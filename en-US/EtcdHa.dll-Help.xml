@@ -26651,6 +26651,17 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AbandonUnfinished</maml:name>
+          <maml:description>
+            <maml:para>Starts a new rotation although the hosts record an unfinished one. Use this, with an empty staging folder, only if the staging folder of that rotation is lost: afterwards, it can be neither finished nor undone.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownClient</maml:name>
           <maml:description>
@@ -26968,6 +26979,18 @@
         <maml:name>SkipSnapshot</maml:name>
         <maml:description>
           <maml:para>Saves no snapshot before the rotation begins.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AbandonUnfinished</maml:name>
+        <maml:description>
+          <maml:para>Starts a new rotation although the hosts record an unfinished one. Use this, with an empty staging folder, only if the staging folder of that rotation is lost: afterwards, it can be neither finished nor undone.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
