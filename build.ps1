@@ -174,6 +174,8 @@ function Invoke-OnLab {
 }
 
 function Initialize-Test {
+    # Test processes are short-lived and share few cores, so profiling for the JIT and spinning threads only cost time.
+    $env:DOTNET_TieredPGO = $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = '0'
     Invoke-Build
     if (Test-Path $results) { Remove-Item $results -Recurse }
     $null = New-Item -ItemType Directory $results
