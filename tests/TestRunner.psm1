@@ -120,7 +120,7 @@ function Format-TestSummary {
     $Result | Sort-Object Seconds -Descending -Top 10 | ForEach-Object {
         '{0,7:0.0} s  {1}' -f $_.Seconds, ($_.Name -replace '^EtcdHa\.(\w+\.)?Tests\.' -replace '(?s)^(.{105}).{4,}', '$1...')
     }
-    $Result | Where-Object Outcome -EQ Skipped | Group-Object Message | ForEach-Object { "Skipped $($_.Count): $($_.Name)" }
+    $Result | Where-Object Outcome -EQ Skipped | Group-Object Message | ForEach-Object { "Skipped $($_.Count): $($_.Name ? $_.Name : $_.Group.Name -join '; ')" }
     $Result | Where-Object Outcome -EQ Failed | ForEach-Object { '', "FAILED in $($_.Job): $($_.Name)", $_.Message }
     '', (Format-TestCount $Result)
 }

@@ -43,7 +43,10 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         ScriptResult compared = Run(Compare).RequireNoErrors();
         Assert.Empty(compared.Output);
         Assert.Contains("the pass Leaves was begun last", Assert.Single(compared.Warnings), StringComparison.Ordinal);
-        Assert.Empty(Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging")).Steps);
+
+        // This test edited the staged topology by hand, so the plan may rewrite that file.
+        EtcdPlan plan = Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging"));
+        Assert.All(plan.Steps, step => Assert.Equal(Path.Combine(Cluster.Staging, "topology.yaml"), step.Target));
         EtcdFoundCertificate[] found = [.. Run<EtcdFoundCertificate>("$topology | Get-EtcdCertificate -StagingPath $staging")];
         Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.BundleLeftover : EtcdCertificateState.Ok, row.State));
 
