@@ -42,7 +42,7 @@ internal sealed class AuthorityRotation(
     /// <summary>The API servers on the control plane hosts.</summary>
     public RotationApiServers ApiServers { get; init; } = new([], TimeSpan.Zero, events, clock);
 
-    // An API server must know a CA before that CA signs. On the way back, all API servers trust the old CA unless it was dropped.
+    // An API server must know a CA before that CA signs. During a rollback, all API servers trust the old CA unless it was dropped.
     private bool IsApiServerRestartPending
         => _rotation.Begun is null or EtcdAuthorityPass.Trust && (!settings.IsBack || _rotation.WasOldDropped);
 

@@ -16,8 +16,7 @@ internal sealed class RestoreApiServers(
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
 
     /// <summary>The end of the restore's confirmation.</summary>
-    public string Effect => Restartable.Length == 0 ? ""
-        : $"; restart the API server on {string.Join(", then ", Restartable.Select(host => host.HostName))}{Rollout.OutageNotice}";
+    public string Effect => new ApiServerRollout(_servers, timeout, clock).EffectOf(Restartable);
 
     /// <summary>What the operator still has to restart.</summary>
     public string Advice => "etcd was restored. "
@@ -41,8 +40,6 @@ internal sealed class RestoreApiServers(
 
     private ApiServerHost[] Restartable => [.. _servers.Where(server => server.RestartObstacle is null)];
 
-    private ApiServerRollout Rollout => new(_servers, timeout, clock);
-
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
@@ -63,28 +60,17 @@ internal sealed class RestoreApiServers(
         }
     }
 
-    /// <summary>Restarts the API servers one at a time. If a ready API server does not come back, the others are left running. An API
-    /// server that was not ready before does not hold the others up. Every failure becomes part of <see cref="Failure"/>.</summary>
-    public Task RestartAsync(CancellationToken cancellationToken)
+    /// <summary>Restarts the API servers one at a time. Every failure becomes part of <see cref="Failure"/>.</summary>
+    public async Task RestartAsync(CancellationToken cancellationToken)
     {
         // The last ready API server restarts too: a short outage is better than a cache with data from before the restore.
-        bool isStopped = false;
-        return Rollout.RunAsync(Restartable, _ => false, server => isStopped ? Task.CompletedTask : ApplyAsync(server), cancellationToken);
+        _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
         async Task ApplyAsync(ApiServerHost server)
         {
-            bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
             events.Progress(null, $"Restarting the API server on {server.HostName}");
-            try
-            {
-                await server.RestartAsync(cancellationToken);
-                _restarted.Add(server.HostName);
-            }
-            catch (EtcdHaException e)
-            {
-                _failures.Add((server.HostName, e));
-                isStopped = wasReady;
-            }
+            await server.RestartAsync(cancellationToken);
+            _restarted.Add(server.HostName);
         }
     }
 

@@ -16,8 +16,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
             + "The rotation will stop when you need to restart it.");
 
     /// <summary>The end of the confirmation of a run that restarts the API servers.</summary>
-    public string Effect => Restartable.Length == 0 ? ""
-        : $"; restart the API server on {string.Join(", then ", Restartable.Select(host => host.HostName))}{Rollout.OutageNotice}";
+    public string Effect => Rollout.EffectOf(Restartable);
 
     /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
     /// API server that an interrupted run has restarted is only verified.</summary>

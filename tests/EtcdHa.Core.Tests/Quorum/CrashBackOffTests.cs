@@ -43,4 +43,22 @@ public sealed class CrashBackOffTests
 
         Assert.Equal(isRestarted ? [$"restart -- {MemberSteps.KubeletUnit}"] : [], cluster.Host.SystemctlCalls);
     }
+
+    [Fact]
+    public async Task A_kubelet_that_cannot_be_restarted_is_a_warning()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        await using ClusterHosts hosts = cluster.Connections();
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        cluster.Topology = cluster.Topology with { InitialClusterToken = "token" };
+        cluster.Host.Unit(onRestart: "exit 1");
+        cluster.Host.Journal("", Current + "\n");
+        cluster.Host.Write(MemberSteps.ManifestPath, EtcdManifest.Write(cluster.Topology, cluster.Member));
+        List<string> warnings = [];
+
+        await new CrashBackOff(cluster.Topology, hosts, new OperationLog(_ => { }, warnings.Add), TimeProvider.System)
+            .ClearAsync(cluster.Member, TestContext.Current.CancellationToken);
+
+        Assert.StartsWith(cluster.Member.Name, Assert.Single(warnings), StringComparison.Ordinal);
+    }
 }

@@ -34,6 +34,22 @@ public sealed class ApiServerRolloutTests
     }
 
     [Theory]
+    [InlineData("a b", "a b", "")]
+    [InlineData("a b-!", "b a", "b")]
+    [InlineData("a-! b-! c", "a b c", "a b")]
+    [InlineData("a! b", "a", "a")]
+    [InlineData("a?! b", "a", "a")]
+    public async Task After_a_restore_only_the_failure_of_a_ready_server_stops_the_restarts(string given, string tried, string failed)
+    {
+        List<string> restarted = [];
+
+        var failures = await ApiServerRollout.RestartAllAsync<FakeServer>(
+            [.. given.Split(' ').Select(text => new FakeServer(text))], server => server.ApplyAsync(restarted), TestContext.Current.CancellationToken);
+
+        Assert.Equal((tried, failed), (string.Join(' ', restarted), string.Join(' ', failures.Select(failure => failure.Host))));
+    }
+
+    [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
     public void Only_a_single_server_has_an_outage_notice(int count, bool hasNotice)
@@ -46,19 +62,8 @@ public sealed class ApiServerRolloutTests
     private static async Task<(string Restarted, string? ErrorId)> RunAsync(ApiServerRollout rollout, FakeServer[] chosen)
     {
         List<string> restarted = [];
-        Exception? error = await Record.ExceptionAsync(() => rollout.RunAsync(chosen, s => s.NeedsRestart, Apply, TestContext.Current.CancellationToken));
+        Exception? error = await Record.ExceptionAsync(() => rollout.RunAsync(chosen, s => s.NeedsRestart, s => s.ApplyAsync(restarted), TestContext.Current.CancellationToken));
         return (string.Join(' ', restarted), error is null ? null : Assert.IsType<EtcdHostException>(error).ErrorId);
-
-        Task Apply(FakeServer server)
-        {
-            if (server.NeedsRestart)
-            {
-                restarted.Add(server.HostName);
-            }
-
-            server.IsReady = server.ComesBack;
-            return server.ComesBack ? Task.CompletedTask : throw new EtcdHostException("ApiServerNotBack", server.HostName, 0, "");
-        }
     }
 
     private sealed class FakeServer(string text) : IApiServer
@@ -72,5 +77,16 @@ public sealed class ApiServerRolloutTests
         public bool NeedsRestart { get; } = !text.Contains('=');
 
         public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => Task.FromResult(IsReady);
+
+        public Task ApplyAsync(List<string> restarted)
+        {
+            if (NeedsRestart)
+            {
+                restarted.Add(HostName);
+            }
+
+            IsReady = ComesBack;
+            return ComesBack ? Task.CompletedTask : throw new EtcdHostException("ApiServerNotBack", HostName, 0, "");
+        }
     }
 }

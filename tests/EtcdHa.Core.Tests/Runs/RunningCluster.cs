@@ -187,7 +187,8 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>Replaces the CA as the cmdlet does.</summary>
-    public async Task<IReadOnlyList<EtcdAuthorityUpdate>> RotateAsync()
+    /// <param name="record">Called when the rotation is recorded on the hosts.</param>
+    public async Task<IReadOnlyList<EtcdAuthorityUpdate>> RotateAsync(Func<CancellationToken, Task>? record = null)
     {
         List<EtcdAuthorityUpdate> rows = [];
         await using ClusterHosts hosts = Connections();
@@ -197,7 +198,10 @@ internal sealed class RunningCluster : IAsyncDisposable
         var governor = new Governor(Topology, hosts, health, new GovernorSettings(), OperationLog.Silent, TimeProvider.System);
         RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
         var rotation = new AuthorityRotation(
-            Topology, StagingPath, hosts, health, governor, renewal, [], new RotationSettings(), events, rows.Add, TimeProvider.System);
+            Topology, StagingPath, hosts, health, governor, renewal, [], new RotationSettings(), events, rows.Add, TimeProvider.System)
+        {
+            Record = record ?? (_ => Task.CompletedTask),
+        };
         await rotation.IsOverAsync(Token);
         await rotation.RunAsync([EtcdAuthorityPass.Trust, EtcdAuthorityPass.Leaves, EtcdAuthorityPass.Drop], Token);
         return rows;
