@@ -99,7 +99,7 @@ make_credentials() {
 verb_fetch() {
     need_kubelet_setting "${1:-real}"
     take_lock
-    ensure_kubernetes_programs "${1:-real}"
+    ensure_kubernetes_programs "${1:-real}" # first, so that a missing source fails before the slow build of the root file system
     ensure_rootfs
     ensure_kubernetes "${1:-real}" >/dev/null
 }
@@ -122,6 +122,7 @@ reinstall_hosts() {
     inside_network nft flush ruleset
     for host in $(lab_hosts); do
         unplug "$host"
+        close_shared_ssh "$host"
         end_cgroup "$host"
         rm -rf "$(machine_dir "$host")/disk"
         power_on "$host"
