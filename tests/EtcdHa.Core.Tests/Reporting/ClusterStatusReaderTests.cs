@@ -96,6 +96,20 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         Assert.All(hosts, host => Assert.True(host.IsClosed));
     }
 
+    [Fact]
+    public async Task F02_A_member_that_runs_with_force_new_cluster_is_a_problem()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(1, null, "--force-new-cluster");
+        var reader = new ClusterStatusReader(
+            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], HangGuard.Limit,
+            TimeProvider.System);
+
+        EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
+
+        Assert.Contains("--force-new-cluster", status.Reason, StringComparison.Ordinal);
+    }
+
     private sealed class Host : ISshTransport
     {
         public bool IsClosed { get; private set; }

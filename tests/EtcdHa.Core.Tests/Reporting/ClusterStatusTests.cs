@@ -142,6 +142,24 @@ public sealed class ClusterStatusTests
         Assert.Null(ClusterStatus.Of(Quorum("SSS"), null, [], Now).VerifiedBackup);
     }
 
+    [Theory]
+    [InlineData(EtcdBackupScheduleState.Ok, Ok)]
+    [InlineData(EtcdBackupScheduleState.Missing, Degraded)]
+    public void D9_A_host_without_its_backup_timer_degrades_the_cluster(EtcdBackupScheduleState lastHost, EtcdClusterState expected)
+    {
+        EtcdQuorum quorum = Quorum("SSS");
+        EtcdBackupScheduleHost[] hosts =
+        [
+            .. quorum.Topology.Members.Select((m, i) => new EtcdBackupScheduleHost(m, i == 2 ? lastHost : EtcdBackupScheduleState.Ok, "")
+            {
+                Interval = TimeSpan.FromHours(6),
+                LastBackup = Now,
+            }),
+        ];
+
+        Assert.Equal(expected, ClusterStatus.Of(quorum, null, [], Now, new() { Topology = quorum.Topology, Time = Now, Hosts = hosts }).State);
+    }
+
     internal static EtcdClusterStatus Status(string members, string? name = null)
         => ClusterStatus.Of(Quorum(members, name), members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null, [], Now);
 

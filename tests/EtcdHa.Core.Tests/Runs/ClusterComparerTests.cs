@@ -187,6 +187,18 @@ public sealed class ClusterComparerTests
         Assert.Contains("Update-EtcdCertificate -Within 30d", warning, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task D8_The_old_image_of_a_member_is_no_drift_while_an_upgrade_is_unfinished()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+        cluster.Topology = cluster.Topology with { ImageTag = "3.7.0-0" };
+        Assert.Contains(await RowsAsync(cluster), row => row.Kind == EtcdDifferenceKind.Image);
+
+        cluster.Host.Write($"{OperationRecord.Folder}/{OperationKind.Upgrade}", "Update-EtcdCluster -EtcdVersion 3.7.0\n");
+
+        Assert.Equal([NotRunning], await CompareAsync(cluster));
+    }
+
     private static async Task<TestCluster> BuiltAsync(TimeSpan? validity = null)
     {
         TestCluster cluster = await TestCluster.CreateAsync();

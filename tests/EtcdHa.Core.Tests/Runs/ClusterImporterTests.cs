@@ -121,6 +121,35 @@ public sealed class ClusterImporterTests
         Assert.Equal(("infra0", "EtcdOfOther"), (member.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
     }
 
+    [Fact]
+    public async Task F01_The_imported_data_directory_is_the_host_path_of_the_volume()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        string old = cluster.Topology.DataDirectory, restored = old + ".restored";
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace($" path: {old}\n", $" path: {restored}\n", StringComparison.Ordinal);
+        cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
+        cluster.Host.Write(old + "/member/wal/0.wal", "");
+        cluster.Host.Write(restored + "/member/wal/0.wal", "");
+
+        Assert.Null(await cluster.TryPlanAsync());
+        Assert.Equal(restored, (await ImportAsync(cluster))?.Topology.DataDirectory);
+    }
+
+    [Fact]
+    public async Task F02_Force_new_cluster_is_a_warning_of_the_import_and_the_next_plan_removes_it()
+    {
+        const string Flag = "    - --force-new-cluster\n";
+        await using TestCluster cluster = await BuiltAsync(1);
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace("    - etcd\n", "    - etcd\n" + Flag, StringComparison.Ordinal);
+        cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Contains(found.Warnings, warning => warning.Contains("--force-new-cluster", StringComparison.Ordinal));
+        Assert.Empty(found.Topology.ExtraArgs);
+        Assert.Contains("-" + Flag, (await cluster.PlanAsync()).Steps.Single(s => s.RestartsEtcd).Diff, StringComparison.Ordinal);
+    }
+
     private static async Task<TestCluster> BuiltAsync(int members, Func<EtcdTopology, EtcdTopology>? change = null)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);

@@ -2,6 +2,7 @@ using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Runs;
+using EtcdHa.Core.StaticPods;
 using EtcdHa.Core.Tests.Hosts;
 using EtcdHa.Core.Tests.Hosts.DataDirectory;
 using EtcdHa.Core.Topology;
@@ -52,6 +53,41 @@ public sealed class ClusterMembershipTests
             () => membership.MoveAsync(EtcdIds.Hex(WalBytes.Ids.MemberId), cluster.Topology, certificates: null!, token));
 
         Assert.Equal("HostLocked", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task Fault56_A_move_is_refused_before_the_member_list_changes_if_one_peer_cannot_reach_the_new_address()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        await using ClusterHosts hosts = cluster.Connections();
+        await GiveDataAsync(cluster);
+
+        // The hosts try the connection with bash. 124 is the exit code of a timeout.
+        cluster["infra1"].Install("bash", "echo 'Connection refused' >&2; exit 1");
+        cluster["infra2"].Install("bash", "exit 124");
+        ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
+
+        Assert.Null(await membership.MoveAsync(
+            EtcdIds.Hex(WalBytes.Ids.MemberId), cluster.Topology, certificates: null!, TestContext.Current.CancellationToken));
+
+        (EtcdMember peer, Exception error) = Assert.Single(cluster.Failures);
+        Assert.Equal(("infra2", "HostNotFit"), (peer.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
+    }
+
+    [Fact]
+    public async Task F02_No_member_joins_while_another_member_has_force_new_cluster()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(2);
+        await using ClusterHosts hosts = cluster.Connections();
+        cluster.Topology = cluster.Topology with { InitialClusterToken = "token" };
+        EtcdTopology forced = cluster.Topology with { ExtraArgs = [new("force-new-cluster", "true")] };
+        cluster["infra1"].Write(MemberSteps.ManifestPath, EtcdManifest.Write(forced, forced.Members[1]));
+        ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => membership.JoinAsync(TimeSpan.Zero, TestContext.Current.CancellationToken));
+
+        Assert.Equal("ForceNewClusterSet", error.ErrorId);
     }
 
     // The first member's host has its manifest and its data.

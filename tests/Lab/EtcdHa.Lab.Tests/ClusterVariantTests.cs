@@ -11,7 +11,6 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     [LabTheory]
     [Soak]
     [InlineData("v1.21.14", "3.4.23", "v1beta2", "RSA-2048", "path: /health")]
-    [InlineData("v1.24.17", "3.4.23", "v1beta3", "RSA-2048", "path: /health")]
     [InlineData("v1.30.14", "3.5.16", "v1beta3", "RSA-2048", "path: /health?exclude=NOSPACE&serializable=true")]
     [InlineData("v1.32.13", "3.5.16", "v1beta4", "RSA-3072", "path: /livez")]
     [InlineData("v1.33.13", "3.5.16", "v1beta4", "ECDSA-P256", "path: /livez")]

@@ -1,0 +1,29 @@
+using System.Management.Automation;
+using EtcdHa.Commands;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Tests.Commands;
+
+public sealed class RunCommandNameTests
+{
+    [Theory]
+    [InlineData("", "Get-RunCommandName")]
+    [InlineData("-AllowQuorumLoss", "Get-RunCommandName -AllowQuorumLoss")]
+    [InlineData("-AllowQuorumLoss:$false", "Get-RunCommandName")]
+    public void The_journal_of_a_run_records_AllowQuorumLoss(string arguments, string expected)
+    {
+        using var session = new PowerShellSession(import: false, typeof(GetRunCommandNameCommand));
+
+        Assert.Equal(expected, session.Invoke($"Get-RunCommandName {arguments}").RequireNoErrors().Text());
+    }
+}
+
+/// <summary>Writes the command name that the hosts would record for this invocation.</summary>
+[Cmdlet(VerbsCommon.Get, "RunCommandName")]
+public sealed class GetRunCommandNameCommand : PSCmdlet
+{
+    [Parameter]
+    public SwitchParameter AllowQuorumLoss { get; set; }
+
+    protected override void ProcessRecord() => WriteObject(MyInvocation.ToRun().Command);
+}
