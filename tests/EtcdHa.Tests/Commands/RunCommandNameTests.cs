@@ -12,7 +12,7 @@ public sealed class RunCommandNameTests
     [InlineData("-AllowQuorumLoss:$false", "Get-RunCommandName")]
     public void The_journal_of_a_run_records_AllowQuorumLoss(string arguments, string expected)
     {
-        using var session = new PowerShellSession(import: false, typeof(GetRunCommandNameCommand));
+        using var session = new PowerShellSession(import: true, typeof(GetRunCommandNameCommand));
 
         Assert.Equal(expected, session.Invoke($"Get-RunCommandName {arguments}").RequireNoErrors().Text());
     }
@@ -25,5 +25,10 @@ public sealed class GetRunCommandNameCommand : PSCmdlet
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    protected override void ProcessRecord() => WriteObject(MyInvocation.ToRun().Command);
+    // This project does not reference EtcdHa.Core, which defines the result of ToRun.
+    protected override void ProcessRecord()
+    {
+        object run = typeof(InvocationExtensions).GetMethod("ToRun")!.Invoke(null, [MyInvocation])!;
+        WriteObject(run.GetType().GetProperty("Command")!.GetValue(run));
+    }
 }
