@@ -103,15 +103,26 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
         return schedule is null ? current : Record(current, schedule);
     }
 
-    /// <summary>Updates the timers after the members changed: each host's turn depends on the list of members. A host that fails is a
-    /// warning, because the change of the cluster has succeeded.</summary>
+    /// <summary>Updates the timers after the members changed: each host's turn depends on the list of members. Takes a backup if the hosts
+    /// have none from the last interval. A host that fails is a warning, because the change of the cluster has succeeded.</summary>
     /// <returns>As <see cref="AdoptAsync"/>.</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
-        if (current.BackupSchedule is not null)
+        if (current.BackupSchedule is not { } schedule)
         {
-            await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
+            return current;
+        }
+
+        await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
+
+        // Only the leader's host takes backups, so the recent ones may be on the host that left.
+        using var patience = new CancellationTokenSource(QueryTime);
+        EtcdBackupSchedule status = await LookAsync(current, hosts, TimeProvider.System, cancellationToken, patience.Token);
+        if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
+        {
+            EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];
+            await RunNowAsync(reachable, FailuresAsWarnings, cancellationToken);
         }
 
         return current;

@@ -65,4 +65,27 @@ public sealed class BackupTimerTests
         ScheduledBackups added = await cluster["infra1"].Session.AskAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
         Assert.Equal((true, Schedule), (added.IsOn, added.Settings));
     }
+
+    // Only the leader's host takes backups, so the only recent backup can be on the host that left.
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(13, 1)]
+    [InlineData(11, 0)]
+    public async Task U2_A_membership_change_takes_a_backup_if_the_remaining_hosts_have_no_recent_one(int? ageInHours, int started)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        Directory.CreateDirectory(cluster.Host["/etc/systemd/system"]);
+        cluster.Host.EmulateBackupTimer();
+        if (ageInHours is { } age)
+        {
+            cluster.Host.Write(FormattableString.Invariant($"{BackupScript.Folder}/1f-{DateTime.UtcNow.AddHours(-age):yyyy-MM-dd'T'HHmmss}Z-r7.db"), "");
+        }
+
+        EtcdTopology scheduled = cluster.Topology with { BackupSchedule = Schedule };
+        await new BackupSchedule(scheduled, cluster.StagingPath, hosts, 4, cluster.Events).SyncAsync(scheduled, scheduled.Members, Token);
+
+        Assert.Equal(started, cluster.Host.BackupsStarted());
+    }
 }

@@ -23,8 +23,10 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         Build();
 
-        hosts[2].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done");
-        Run($"Repair-EtcdMember -Member infra2 -Address {hosts[3].Address} -Confirm:$false");
+        // The host that is replaced has the only backup.
+        LabHost lost = hosts.Take(3).Single(host => host.Root("ls /var/lib/etcdha/backups").Length > 0);
+        lost.Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done");
+        Run($"Repair-EtcdMember -Member {lost.Name} -Address {hosts[3].Address} -Confirm:$false");
         RequireBackups(hosts: 3);
 
         _session.Run(ForgetSchedule).RequireNoErrors();
