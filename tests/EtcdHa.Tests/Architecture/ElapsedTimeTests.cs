@@ -9,9 +9,13 @@ public sealed partial class ElapsedTimeTests
     [Theory]
     [InlineData("tests/EtcdHa.Core.Tests")]
     [InlineData("tests/EtcdHa.Tests")]
+    [InlineData("tests/Lab/EtcdHa.Lab.Tests")]
     public void No_test_measures_elapsed_time(string project) => Assert.Empty(
         from file in Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, project), "*.cs", SearchOption.AllDirectories)
         where Path.GetFileName(file) != nameof(ElapsedTimeTests) + ".cs"
+
+        // The lab's helpers use a clock for timeouts and log lines.
+        where Path.GetFileName(Path.GetDirectoryName(file)) != "Lab"
         from line in File.ReadLines(file).Index()
         where Measurement().IsMatch(line.Item)
         select $"{Path.GetFileName(file)}:{line.Index + 1}: {line.Item.Trim()}");

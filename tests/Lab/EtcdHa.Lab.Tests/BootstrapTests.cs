@@ -117,10 +117,13 @@ public sealed class BootstrapTests(OwnClusters clusters)
     public void D15_A_member_that_does_not_run_is_not_reported_as_restarted()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
-        Parallel.ForEach(Hosts.Skip(1), host => host.Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)"));
+
+        // infra1 is in a crash loop. infra2 stays down, because two members that crash at the same moment make the quorum unknown.
+        Hosts[2].Root($"rm {Manifest}; while pgrep -x etcd; do sleep 0.1; done");
+        Hosts[1].Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)");
 
         // Without a quorum the restart is allowed after 30 seconds.
-        ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeoutSec 45");
+        ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeoutSec 60");
 
         Assert.Empty(restart.Output);
         Assert.StartsWith("EtcdNotBack,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);

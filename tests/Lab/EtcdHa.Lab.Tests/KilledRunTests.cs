@@ -24,7 +24,6 @@ public sealed class KilledRunTests(OwnClusters clusters)
         string first = $"ubuntu@{hosts[0].Address}";
         var workstation = new Workstation(folder);
         var whole = new HashSet<string>(StringComparer.Ordinal);
-        (int stopped, int released) = (0, 0);
 
         // A batch that is through before the signal has come takes its other steps with it, and no run is killed at those.
         using IDisposable slow = hosts[0].Plant(
@@ -46,19 +45,8 @@ public sealed class KilledRunTests(OwnClusters clusters)
             killedAt.Add(step);
             cut.UnionWith(workstation.Cut);
             RequireWhole(hosts[0], whole, workstation);
-            if (signal == "INT" && step.Host == first)
-            {
-                stopped++;
-                released += hosts[0].Root("for i in 1 2 3 4 5 6 7 8 9 10; do [ -e /run/etcdha/lock ] || break; sleep 0.3; done; cat /run/etcdha/lock 2>/dev/null || true").Length == 0 ? 1 : 0;
-            }
-
             workstation = workstation.Successor($"{folder}-{i}");
         }
-
-        // Ctrl+C releases the locks. The process exits after 2 s in any case, so on a busy machine a lock can be left to expire.
-        string locks = $"{released} of {stopped} stopped runs released their lock.";
-        TestContext.Current.TestOutputHelper?.WriteLine(locks);
-        Assert.True(stopped - released <= stopped / 5, locks);
 
         // Kubelet, files and static pod of the host, and what the workstation makes.
         Assert.Contains(cut, s => s.Host == first && s.Action == "Restart unit: kubelet.service");

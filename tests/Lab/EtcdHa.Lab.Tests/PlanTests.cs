@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
@@ -37,11 +36,11 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
 
         string[] there = Fingerprints(hosts);
         string[] processes = [.. hosts.Select(h => h.Processes())];
-        EtcdRun second = Timed("Install-EtcdCluster, nothing to do", () => One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force"));
+        EtcdRun second = One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force");
         Assert.Equal((EtcdRunOutcome.Unchanged, 0), (second.Outcome, second.Steps.Count));
         Assert.All(second.Files, f => Assert.True(f.Passed, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.All(second.Health, h => Assert.True(h.Healthy, h.Error));
-        Assert.Empty(Timed("Get-EtcdPlan of three hosts", () => One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging")).Steps);
+        Assert.Empty(One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Steps);
         Assert.Empty(_session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         Assert.True(One<bool>("$topology | Compare-EtcdCluster -StagingPath $staging -Quiet"));
         Assert.All(_session.Run("Import-EtcdPlan $file | Invoke-EtcdPlan").RequireNoErrors().As<EtcdPlanStepResult>(), r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));
@@ -179,14 +178,6 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     private void RequireHealthy() => Assert.True(One<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -TimeoutSec 90"));
 
     private T One<T>(string script, TimeSpan? timeout = null) => Assert.Single(_session.Run(script, timeout).RequireNoErrors().As<T>());
-
-    private T Timed<T>(string what, Func<T> work)
-    {
-        long start = Stopwatch.GetTimestamp();
-        T result = work();
-        output.WriteLine($"{what}: {Stopwatch.GetElapsedTime(start).TotalSeconds:f2} s");
-        return result;
-    }
 
     private static string[] Fingerprints(IReadOnlyList<LabHost> hosts) => [.. hosts.Select(h => h.Fingerprint())];
 }

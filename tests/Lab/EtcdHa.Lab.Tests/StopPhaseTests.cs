@@ -65,6 +65,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         RequireGone("^sleep 667");
         Assert.Equal("damaged", Host.Root("cat /etc/kubernetes/pki/etcd/server.crt"));
         RequireNoStage();
+        RequireUnlocked();
     }
 
     [LabFact]
@@ -76,6 +77,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         Stop("$topology | Install-EtcdCluster -SkipHostCheck -Force -StagingPath $staging", () => Wait("sleep 669"));
 
         RequireGone("^sleep 669");
+        RequireUnlocked();
         EtcdRunJournal run = Run<EtcdRunJournal>("$topology | Get-EtcdRun -Member infra0 -StagingPath $staging")
             .First(r => r.Member is not null);
         Assert.Equal("Install-EtcdCluster", run.Command);
@@ -121,6 +123,9 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     {
         Eventually(() => Host.Root("find /etc/kubernetes /etc/systemd /home -name '.etcdha*'").Length == 0, "a stage is left");
     }
+
+    private void RequireUnlocked()
+        => Eventually(() => Hosts.All(host => host.Root("cat /run/etcdha/lock 2>/dev/null || :").Length == 0), "a lock is left");
 
     private void RequireGone(string pattern) =>
         Eventually(() => Host.TryRoot($"pgrep -f '{pattern}'").Output.Length == 0, pattern + " goes on", () => Host.TryRoot("ps -eo pid,ppid,stat,etimes,args --forest").Output);
