@@ -14,16 +14,19 @@ public sealed class MembershipTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
+        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[1], hosts[2]], staging);
 
         EtcdMembershipChange joined = Change(session, $"Add-EtcdMember infra3={hosts[3].Address}");
-        EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member infra1");
+        EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member infra0");
 
         Assert.Equal((EtcdMembershipStatus.Joined, 4, 4), (joined.Status, joined.Voters, joined.Serving));
         Assert.Equal((EtcdMembershipStatus.Left, 3, 3), (left.Status, left.Voters, left.Serving));
         Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
-        Assert.Equal(["infra0", "infra2", "infra3"], left.Topology.Members.Select(m => m.Name));
-        hosts[1].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
+        Assert.Equal(["infra1", "infra2", "infra3"], left.Topology.Members.Select(m => m.Name));
+
+        // The removed member had the CA key (K8).
+        Assert.Equal(EtcdTopology.NoCaKeyHost, left.Topology.CaKeyHost);
+        hosts[0].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 

@@ -7,9 +7,9 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class NextStartTests : IDisposable
 {
-    private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
-    private const string Stop = $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done";
-    private const string Start = $"mv /root/etcd.yaml {Manifest}";
+    internal const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
+    internal const string Stop = $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done";
+    internal const string Start = $"mv /root/etcd.yaml {Manifest}";
 
     private readonly OwnClusters _clusters;
     private readonly LabSession _session = new();
@@ -26,7 +26,7 @@ public sealed class NextStartTests : IDisposable
     public void F01_K2_The_data_directory_is_the_host_path_of_the_volume()
     {
         const string Restored = "/var/lib/etcd.restored";
-        LabHost host = Build(1)[0];
+        LabHost host = Build();
         Ask(host, "put before restore");
         Ask(host, "snapshot save /var/lib/etcd/s.db");
         string token = host.Root($"sed -n 's/.*--initial-cluster-token=//p' {Manifest}");
@@ -73,7 +73,7 @@ public sealed class NextStartTests : IDisposable
     [Soak]
     public void F02_Force_new_cluster_is_reported_blocks_a_join_and_is_removed_by_an_install()
     {
-        LabHost first = Build(1)[0];
+        LabHost first = Build();
         LabHost[] others = [.. LabEnvironment.Hosts().Skip(1)];
         first.Root($"sed -i 's/^    - etcd$/&\\n    - --force-new-cluster/' {Manifest}");
         first.Settle();
@@ -87,58 +87,9 @@ public sealed class NextStartTests : IDisposable
     }
 
     [LabFact]
-    public void F02_No_command_restarts_a_member_that_would_force_a_new_cluster()
-    {
-        IReadOnlyList<LabHost> hosts = Build(3);
-
-        // The kubelet is paused, so that the manifest has the variable and the running member does not.
-        const string Kubelet = "systemctl kill --kill-whom=main --signal";
-        using (hosts[0].Plant(
-            $"{Kubelet} STOP kubelet; cp -p {Manifest} /root/; "
-                + $"sed -i 's/^    image: .*/    env:\\n    - name: ETCD_FORCE_NEW_CLUSTER\\n      value: \"1\"\\n&/' {Manifest}",
-            $"{Start}; {Kubelet} CONT kubelet"))
-        {
-            string before = hosts[0].Processes();
-            Assert.Equal(EtcdQuorumVerdict.No, One<EtcdQuorumDecision>("Test-EtcdQuorum -Member infra0").Verdict);
-            Assert.Equal(EtcdClusterState.Degraded, One<EtcdClusterStatus>("Get-EtcdClusterStatus -ThroughSsh -TimeoutSec 30").State);
-            Assert.Equal(["ForceNewClusterSet"], Errors("Restart-EtcdMember -Member infra0 -Confirm:$false -AllowQuorumLoss"));
-            Assert.Equal(["ForceNewClusterSet"], Errors("Stop-EtcdMember -Member infra0 -Confirm:$false"));
-            Assert.Equal(before, hosts[0].Processes());
-        }
-    }
-
-    [LabFact]
-    public void F13_A_data_disk_that_is_not_mounted_is_not_lost_data()
-    {
-        LabHost host = Build(3)[2];
-        using IDisposable disk = host.Plant(
-            $"""
-            {Stop}
-            mv /var/lib/etcd /var/lib/etcd.disk
-            mkdir -m 700 /var/lib/etcd
-            echo '/var/lib/etcd.disk /var/lib/etcd none bind,nofail 0 0' >> /etc/fstab
-            {Start}
-            """,
-            "sed -i /etcd.disk/d /etc/fstab; umount -l /var/lib/etcd || :");
-
-        Assert.Equal("DataUnavailable", One<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").State.ToString());
-        Assert.Equal(EtcdRecoveryWay.Start, One<EtcdRecoveryOption>("Get-EtcdRecoveryOption").Way);
-        Assert.Contains(
-            All<EtcdHostCheck>($"Test-EtcdHost -Member {host.Name}"),
-            row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });
-        Assert.Equal(["DataDirectoryNotMounted"], Errors($"Repair-EtcdMember -Member {host.Name} -Confirm:$false"));
-        Assert.Equal(["DataDirectoryNotMounted"], Errors("Install-EtcdCluster -Force"));
-        Assert.Equal(["DataDirectoryNotMounted"], Errors($"Restore-EtcdCluster -FromMember infra0 -ClusterName '{Topology}' -Confirm:$false"));
-
-        host.Root($"{Stop}; mount /var/lib/etcd; {Start}");
-        host.Settle();
-        Succeed("Install-EtcdCluster -Force");
-    }
-
-    [LabFact]
     public void F17_The_kubelet_of_a_Kubernetes_node_is_never_made_standalone()
     {
-        LabHost host = Build(1)[0];
+        LabHost host = Build();
         host.Root($"""
             printf 'spec:\n  containers:\n  - command:\n    - --etcd-servers=https://{host.Address}:2379\n' \
                 > /etc/kubernetes/manifests/kube-apiserver.yaml
@@ -159,16 +110,16 @@ public sealed class NextStartTests : IDisposable
         Assert.Contains(All<EtcdHostCheck>("Test-EtcdHost"), row => row is { Check: EtcdHostCheckKind.Kubelet, Severity: EtcdCheckSeverity.Error });
     }
 
-    private static string[] ErrorsOf(ScriptResult result)
+    internal static string[] ErrorsOf(ScriptResult result)
         => [.. result.Errors.Append(result.Terminating?.ErrorRecord).Select(e => e?.FullyQualifiedErrorId.Split(',')[0]).OfType<string>()];
 
-    private IReadOnlyList<LabHost> Build(int count)
+    private LabHost Build()
     {
         _staging = _clusters.Reset();
-        IReadOnlyList<LabHost> hosts = [.. LabEnvironment.Hosts().Take(count)];
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(1);
         _session.Set("staging", _staging);
-        _session.Set("topology", Procedure.Run([.. hosts], _staging).Topology);
-        return hosts;
+        _session.Set("topology", Procedure.Run(hosts, _staging).Topology);
+        return hosts[0];
     }
 
     private string Ask(LabHost host, string command)

@@ -13,19 +13,22 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public void A_cluster_is_taken_apart_with_everything_aside_and_a_second_run_changes_nothing()
+    public async Task Only_one_of_two_concurrent_removals_succeeds_and_an_uninstall_keeps_all_files_and_can_be_repeated()
     {
-        IReadOnlyList<LabHost> hosts = Build(out _);
+        IReadOnlyList<LabHost> hosts = Build(out string staging);
         string key = hosts[0].Sha256("/etc/kubernetes/pki/etcd/server.key");
 
-        EtcdMemberRemoval one = Removals("Uninstall-EtcdMember -Member infra0").Single();
-        Assert.Equal("etcd on infra0 ends; 2 of 3 serve then, quorum 2", one.QuorumEffect);
-        ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false");
+        EtcdMemberRemoval one = await RemoveConcurrentlyAsync(staging);
+        Assert.Equal($"etcd on {one.Member.Name} ends; 2 of 3 serve then, quorum 2", one.QuorumEffect);
+        Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
+        Assert.Equal([true], _session.Run("$topology | Get-EtcdQuorum -StagingPath $staging | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
+        ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");
         Assert.StartsWith("RemovalBreaksQuorum,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("QUORUM IS LOST", refused.Errors[0].ToString(), StringComparison.Ordinal);
 
         IReadOnlyList<EtcdMemberRemoval> rest = Removals("Uninstall-EtcdCluster");
-        Assert.Equal([EtcdChange.Unchanged, EtcdChange.MovedAside, EtcdChange.MovedAside], rest.OrderBy(r => r.Member.Name, StringComparer.Ordinal).Select(r => r.Status));
+        Assert.Equal(3, rest.Count);
+        Assert.All(rest, r => Assert.Equal(r.Member.Name == one.Member.Name ? EtcdChange.Unchanged : EtcdChange.MovedAside, r.Status));
         string[] before = [.. hosts.Select(h => h.Fingerprint())];
         Assert.All(Removals("Uninstall-EtcdCluster"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(before, hosts.Select(h => h.Fingerprint()));
@@ -73,28 +76,6 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         Assert.Equal("1", hosts[1].Root("ls -d /var/lib/etcd.*/member | wc -l"));
     }
 
-    // Each sees a whole cluster when asked, and answers yes: what was seen before the question does not count.
-    [LabFact]
-    public async Task Of_two_operators_who_each_take_another_member_only_one_does()
-    {
-        IReadOnlyList<LabHost> hosts = Build(out string staging);
-        string other = staging + "-other";
-        WorkstationFiles.Copy(staging, other);
-        using var second = new LabSession();
-        second.Set("topology", _session.Get<EtcdTopology>("topology").Single());
-        second.Set("staging", other);
-
-        Task<ScriptResult> theirs = Task.Run(() => second.Run(Removal("infra1")));
-        ScriptResult[] both = [_session.Run(Removal("infra0")), await theirs];
-
-        Assert.Single(both.SelectMany(r => r.As<EtcdMemberRemoval>()));
-        Assert.Single(both.SelectMany(r => r.Errors));
-        Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
-        Assert.Equal([true], _session.Run("$topology | Get-EtcdQuorum -StagingPath $staging | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
-
-        static string Removal(string member) => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -TimeoutSec 20";
-    }
-
     // Without its data the member is not installed at all. With a damaged database it is installed, and does not start.
     [LabFact]
     [Soak]
@@ -122,6 +103,24 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
             mv /root/etcd.yaml /etc/kubernetes/manifests/
             """);
         Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -TimeoutSec 60").RequireNoErrors().As<bool>());
+    }
+
+    // Both operators see a healthy cluster before they confirm, so the quorum must be checked again under the lock.
+    private async Task<EtcdMemberRemoval> RemoveConcurrentlyAsync(string staging)
+    {
+        string other = staging + "-other";
+        WorkstationFiles.Copy(staging, other);
+        using var second = new LabSession();
+        second.Set("topology", _session.Get<EtcdTopology>("topology").Single());
+        second.Set("staging", other);
+
+        Task<ScriptResult> theirs = Task.Run(() => second.Run(Removal("infra1")));
+        ScriptResult[] both = [_session.Run(Removal("infra0")), await theirs];
+
+        Assert.Single(both.SelectMany(r => r.Errors));
+        return Assert.Single(both.SelectMany(r => r.As<EtcdMemberRemoval>()));
+
+        static string Removal(string member) => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -TimeoutSec 20";
     }
 
     private IReadOnlyList<LabHost> Build(out string staging)
