@@ -94,6 +94,27 @@ internal static class NewCluster
         return await prompt.RunAsync($"{cluster.Topology} | {pipeline}");
     }
 
+    /// <summary>The time from Ctrl+C to the prompt, at five moments of an install. The module promises 2 s.</summary>
+    public static async IAsyncEnumerable<Row> StopAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        List<double> took = [];
+        foreach (int delay in (int[])[300, 700, 1100, 1500, 1900])
+        {
+            await cluster.ResetAsync();
+            using Prompt prompt = await Prompt.StartAsync();
+            await prompt.RunAsync($$"""
+                $shell = [powershell]::Create(); $shell.AddScript({ {{bench.Import}} }).Invoke(); $shell.Commands.Clear();
+                $run = $shell.AddScript({ {{cluster.Topology}} | {{Install}} }).BeginInvoke();
+                if ($run.AsyncWaitHandle.WaitOne({{delay}})) { throw "The install ended before it was stopped. $($shell.Streams.Error)" }
+                """);
+            took.Add(Math.Round(await prompt.RunAsync("$shell.Stop()"), 1));
+        }
+
+        yield return new("Ctrl+C during Install-EtcdCluster, slowest of 5", [took.Max()]) { Target = 2000 };
+        await cluster.ResetAsync();
+    }
+
     private static async IAsyncEnumerable<Row> AgainstPageAsync(
         Bench bench, string what, string algorithm, TimeSpan? roundTrip, double target)
     {

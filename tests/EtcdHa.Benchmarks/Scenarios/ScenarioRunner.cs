@@ -15,6 +15,7 @@ internal static class ScenarioRunner
         ("Distant", NewCluster.DistantAsync),
         ("Members", NewCluster.OfEachSizeAsync),
         ("Copy", NewCluster.CopyAsync),
+        ("Stop", NewCluster.StopAsync),
         ("Running", RunningCluster.LooksAsync),
         ("Roll", RunningCluster.RollAsync),
         ("Drill", RunningCluster.DrillAsync),

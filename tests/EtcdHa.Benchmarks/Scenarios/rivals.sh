@@ -83,6 +83,19 @@ restart_each() {
     done
 }
 
+# Writes until the file "done" exists. Prints the longest time between two acknowledged writes.
+longest_write_gap() {
+    local endpoints now last longest=0
+    endpoints=$(printf 'https://%s:2379,' "${addresses[@]}")
+    last=${EPOCHREALTIME/[.,]/}
+    until rm 'done' 2>/dev/null; do
+        etcdctl --endpoints "${endpoints%,}" --command-timeout 500ms put gap "$last" >/dev/null 2>&1 || continue
+        now=${EPOCHREALTIME/[.,]/}
+        longest=$((now - last > longest ? now - last : longest)) last=$now
+    done
+    echo $((longest / 1000))
+}
+
 # The page's way of a member's files, and a look at their checksums.
 copy() { timed copy_each; }
 
