@@ -36,7 +36,7 @@ internal static class RunningCluster
         took = await Rounds.TakeAsync(
             3, () => WriteGapAsync(() => cluster.RivalAsync("roll")),
             () => WriteGapAsync(() => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}")));
-        yield return new("longest pause of a writer during that change", took[1], "3 restarts, 5 s between", took[0]) { Target = 1 };
+        yield return new("longest pause of a writer during a rolling change", took[1], "3 restarts, 5 s between", took[0]) { Target = 1 };
         await cluster.ResetAsync();
 
         async Task<double> WriteGapAsync(Func<Task> change)
