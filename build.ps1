@@ -60,7 +60,7 @@ $results = "$root/output/test-results"
 $pester = "$root/output/pester/6.2.0"
 # The PowerShell that runs this script, as a command; the .NET tool's has no program of its own.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
-if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = Convert-Path $KubernetesPath }
+if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = $PSCmdlet.GetUnresolvedProviderPathFromPSPath($KubernetesPath) }
 Import-Module "$root/tests/TestRunner.psm1" -Force
 
 # Runs a program, shows its output, and ends the build when it fails.
@@ -297,9 +297,14 @@ function Invoke-Lab {
     $kubelet = @()
     if ($LASTEXITCODE -ne 0) {
         # No lab is up, so the kubelet can be chosen.
-        $log = & $lab fetch real 2>&1
+        $reason = "$(& $lab fetch real 2>&1 | Select-Object -Last 1)" -replace '^lab: '
         if ($LASTEXITCODE -eq 0) { $kubelet = '--kubelet', 'real' }
-        else { Write-Host "Using the stand-in kubelet: $("$($log | Select-Object -Last 1)" -replace '^lab: ')" }
+        elseif ($KubernetesPath) { throw "-KubernetesPath cannot be used: $reason" }
+        else { Write-Host "Using the stand-in kubelet: $reason" }
+    }
+    else {
+        $running = & $lab exec printenv ETCDHA_LAB_KUBELET
+        "Using the hosts that are already running (kubelet: $running). For new hosts, run tests/Lab/lab down first."
     }
     Invoke-Quietly $lab up @kubelet
     # A cluster is bootstrapped once, so new hosts need a new staging folder.

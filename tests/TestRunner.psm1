@@ -60,17 +60,18 @@ function New-TestResult {
 
 function Read-TestReport {
     param([string] $Job, [string] $Path, [int] $ExitCode)
-    $cases = try { ([xml] (Get-Content "$Path.xml" -Raw)).SelectNodes('//testcase') } catch { }
-    $results = @(foreach ($case in $cases) {
+    $report = try { [xml] (Get-Content "$Path.xml" -Raw) } catch { }
+    $results = @(foreach ($case in ${report}?.SelectNodes('//testcase')) {
             $failure, $skipped = $case.SelectSingleNode('failure|error'), $case.SelectSingleNode('skipped')
-            $outcome = if ($failure) { 'Failed' } elseif ($skipped) { 'Skipped' } else { 'Passed' }
+            $outcome = if ($failure) { 'Failed' } elseif ($skipped -or $case.GetAttribute('status') -notin '', 'Passed') { 'Skipped' } else { 'Passed' }
             $message = if ($detail = $failure ?? $skipped) { "$($detail.GetAttribute('message'))`n$($detail.InnerText)".Trim() }
             New-TestResult $Job $case.GetAttribute('classname') $case.GetAttribute('name') $outcome $case.GetAttribute('time') $message
         })
     $results
 
     # A crash, a failed cleanup or a filter that matches nothing is a failure, too.
-    if (-not $results -or ($ExitCode -ne 0 -and $results.Outcome -notcontains 'Failed')) {
+    $hasError = $ExitCode -ne 0 -or ${report}?.SelectSingleNode('//testsuite/error | //*[@errors > 0]')
+    if (-not $results -or ($hasError -and $results.Outcome -notcontains 'Failed')) {
         $log = Get-Content "$Path.log" -Tail 30 | Out-String
         New-TestResult $Job $Job $Job Failed 0 "Exit code $ExitCode after $($results.Count) tests. The end of $Path.log:`n$log"
     }

@@ -24,6 +24,7 @@ public sealed class TestRunnerTests : IDisposable
             $jobs = @(
                 Job mixed '<testcase name="a" time="1.5"/><testcase name="b"><failure message="lost"/></testcase><testcase name="c"><skipped/></testcase>' 1
                 Job cleanup '<testcase name="d"/>' 1
+                Job suite '<testcase name="e"/><testcase name="f" status="NotRun"/><error/>' 0
                 Job crash crash 134
                 Job empty ' ' 0
             )
@@ -32,9 +33,9 @@ public sealed class TestRunnerTests : IDisposable
             Format-TestSummary $results
             """);
 
-        Assert.Equal("2 passed, 4 failed, 1 skipped", lines[^1]);
+        Assert.Equal("3 passed, 5 failed, 2 skipped", lines[^1]);
         Assert.Single(File.ReadAllLines(_folder["mixed.xml.starts"]));
-        Assert.Equal(4, XDocument.Load(_folder["junit.xml"]).Descendants("failure").Count());
+        Assert.Equal(5, XDocument.Load(_folder["junit.xml"]).Descendants("failure").Count());
     }
 
     [Fact]
