@@ -9,9 +9,10 @@ namespace EtcdHa.Core.Hosts;
 internal static class ApiServerHealth
 {
     /// <param name="connect">Connects to its host: it is asked from there, where whose certificate it shows means nothing.</param>
+    /// <param name="unauthorized">Called if the API server accepts no anonymous requests, so that its readiness is unknown.</param>
     /// <returns>What is wrong; null: it is ready, or lets no stranger ask (401). One that has just started refuses them with 403.</returns>
     public static async Task<string?> ProblemAsync(
-        Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(TimeSpan.FromSeconds(10));
@@ -27,7 +28,13 @@ internal static class ApiServerHealth
             await stream.WriteAsync("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8.ToArray(), limit.Token);
             using var reader = new StreamReader(stream);
             string? answer = await reader.ReadLineAsync(limit.Token);
-            return answer?.Split(' ') is [_, "200" or "401", ..] ? null : $"/readyz answers {answer ?? "nothing"}";
+            string? status = answer?.Split(' ').ElementAtOrDefault(1);
+            if (status == "401")
+            {
+                unauthorized?.Invoke();
+            }
+
+            return status is "200" or "401" ? null : $"/readyz answers {answer ?? "nothing"}";
         }
         catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or AuthenticationException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

@@ -133,7 +133,7 @@ internal sealed class ApiServerHost(
                 why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))) ? "the old process is still running"
                     : now.Processes is [] ? "no kube-apiserver process is running"
                     : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "it runs with other endpoints"
-                    : await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken);
+                    : await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken, WarnNotVerified);
             }
             catch (EtcdHaException e) when (e is EtcdSshException or EtcdTimeoutException)
             {
@@ -148,6 +148,10 @@ internal sealed class ApiServerHost(
             await Task.Delay(ApiServerRollout.Pause, clock, cancellationToken);
         }
     }
+
+    private void WarnNotVerified() => log.Warning(
+        $"{HostName}: the API server is running, but its readiness was not verified, because it accepts no anonymous requests. "
+        + "Check it with 'kubectl get --raw /readyz' against this API server.");
 
     private static Uri UrlOf(ApiServerManifest? manifest)
     {

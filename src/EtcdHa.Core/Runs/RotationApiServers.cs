@@ -10,13 +10,27 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
 
     private ApiServerRollout Rollout => new([.. hosts.Where(host => host.Exists)], timeout, clock);
 
-    /// <summary>Warnings about API servers that the operator has to restart.</summary>
-    public IEnumerable<string> Warnings => hosts.Where(host => host.Found.Processes.Count > 0 && host.RestartObstacle is not null)
-        .Select(host => $"{host.HostName}: the API server cannot be restarted automatically, because {host.RestartObstacle}. "
-            + "The rotation will stop when you need to restart it.");
-
     /// <summary>The end of the confirmation of a run that restarts the API servers.</summary>
     public string Effect => Rollout.EffectOf(Restartable);
+
+    /// <summary>Warns about API servers at which the rotation would stop, before it changes anything.</summary>
+    /// <param name="isEtcdHealthy">False if no API server can be expected to be ready.</param>
+    public async Task WarnAsync(bool isEtcdHealthy, CancellationToken cancellationToken)
+    {
+        foreach (ApiServerHost host in hosts.Where(host => host.Exists))
+        {
+            if (host is { RestartObstacle: { } obstacle, Found.Processes.Count: > 0 })
+            {
+                events.Warning($"{host.HostName}: the API server cannot be restarted automatically, because {obstacle}. "
+                    + $"The rotation will stop when you need to restart it{Rollout.OutageNotice}.");
+            }
+            else if (isEtcdHealthy && host.RestartObstacle is null && await host.IsReadyAsync(cancellationToken) == false)
+            {
+                events.Warning($"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
+                    + "will stop before the new CA signs certificates. Repair the API server first.");
+            }
+        }
+    }
 
     /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
     /// API server that an interrupted run has restarted is only verified.</summary>

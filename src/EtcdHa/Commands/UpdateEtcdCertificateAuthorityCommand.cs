@@ -180,7 +180,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         if (rotation.RestartsApiServers(passes))
         {
             effect += rotation.ApiServers.Effect;
-            rotation.ApiServers.Warnings.ToList().ForEach(cluster.Pipeline.WriteWarning);
+            await rotation.ApiServers.WarnAsync(isEtcdHealthy: !isOver, cancellationToken);
         }
 
         if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect))

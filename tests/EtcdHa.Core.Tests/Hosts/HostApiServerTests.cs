@@ -30,11 +30,13 @@ public sealed class HostApiServerTests
             await tls.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {found}\r\n\r\n"), stop);
         });
 
+        bool isUnverified = false;
         string? problem = await ApiServerHealth.ProblemAsync(
             token => host.Connector.ConnectAsync(TestHost.Target, token), new Uri($"https://127.0.0.1:{server.Address.Port}"),
-            TestContext.Current.CancellationToken);
+            TestContext.Current.CancellationToken, () => isUnverified = true);
 
         Assert.Equal(isReady ? null : $"/readyz answers HTTP/1.1 {status}", problem);
+        Assert.Equal(status.StartsWith("401", StringComparison.Ordinal), isUnverified);
     }
 
     [Fact]

@@ -16,6 +16,28 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     private static string Update => "$topology | Update-EtcdExternalConfig -StagingPath $staging -Confirm:$false";
 
     [LabFact]
+    public void A_CA_rotation_warns_before_its_confirmation_about_an_API_server_at_which_it_would_stop()
+    {
+        using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
+        using IDisposable running = ApiServer.Run(Hosts[2], New);
+        Assert.Empty(Warnings());
+
+        using (Hosts[2].Plant("systemctl stop kubelet", "systemctl start kubelet"))
+        {
+            Assert.Contains("outage", Assert.Single(Warnings()), StringComparison.Ordinal);
+        }
+
+        Hosts[2].Root("pkill -STOP -x openssl");
+        using (new PlantedFault(() => Hosts[2].Root("pkill -CONT -x openssl")))
+        {
+            Assert.Contains("not ready", Assert.Single(Warnings()), StringComparison.Ordinal);
+        }
+
+        IEnumerable<string> Warnings() => Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -WhatIf").RequireNoErrors()
+            .Warnings.Where(warning => warning.Contains("the API server", StringComparison.Ordinal));
+    }
+
+    [LabFact]
     public void Fault58_An_API_server_is_told_of_the_members_there_are_or_gets_its_old_manifest_back()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
