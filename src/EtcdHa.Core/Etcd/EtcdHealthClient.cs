@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using Etcdserverpb;
 using EtcdHa.Core.Remote;
+using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 

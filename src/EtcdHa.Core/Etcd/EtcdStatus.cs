@@ -1,5 +1,5 @@
-using Etcdserverpb;
 using EtcdHa.Core.Remote;
+using Etcdserverpb;
 using Google.Protobuf;
 
 namespace EtcdHa.Core.Etcd;

@@ -22,7 +22,8 @@ internal static class ApiServerHealth
             await using var stream = new SslStream(await EtcdConnection.DialAsync(new(url, host.ConnectAsync), limit.Token));
             var options = new SslClientAuthenticationOptions
             {
-                TargetHost = url.IdnHost, RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+                TargetHost = url.IdnHost,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
             };
             await stream.AuthenticateAsClientAsync(options, limit.Token);
             await stream.WriteAsync("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8.ToArray(), limit.Token);

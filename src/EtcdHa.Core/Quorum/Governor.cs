@@ -375,7 +375,7 @@ internal sealed class Governor(
             }
         }
         catch (EtcdTimeoutException e) when (passage is
-            { Before.Manifest: { } old, Change: { HasOtherBytes: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
+        { Before.Manifest: { } old, Change: { HasOtherBytes: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
             && passage.View?.Find(passage.Member) is { } was && ClusterView.Works(was))
         {
             if (await MayPutBackAsync(passage, old, cancellationToken)

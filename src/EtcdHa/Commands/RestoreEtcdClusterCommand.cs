@@ -114,7 +114,9 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
         var settings = new RunSettings
         {
-            ThrottleLimit = ThrottleLimit, HealthTimeout = time, Governor = new GovernorSettings { Health = time },
+            ThrottleLimit = ThrottleLimit,
+            HealthTimeout = time,
+            Governor = new GovernorSettings { Health = time },
         };
         PlanRequest request = cluster.Request(Settings) with
         {

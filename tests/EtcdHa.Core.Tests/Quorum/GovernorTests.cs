@@ -359,7 +359,10 @@ public sealed class GovernorTests
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         var settings = new GovernorSettings
         {
-            Health = TimeSpan.FromSeconds(1), Steady = steady, Restart = TimeSpan.FromSeconds(checksV2Store ? 20 : 1), Pause = TimeSpan.FromMilliseconds(50),
+            Health = TimeSpan.FromSeconds(1),
+            Steady = steady,
+            Restart = TimeSpan.FromSeconds(checksV2Store ? 20 : 1),
+            Pause = TimeSpan.FromMilliseconds(50),
             ChecksV2Store = checksV2Store,
         };
         return new Governor(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);

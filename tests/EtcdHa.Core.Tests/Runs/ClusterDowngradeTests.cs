@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Etcdserverpb;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts;
 using EtcdHa.Core.Pki;
@@ -9,6 +8,7 @@ using EtcdHa.Core.Ssh.Target;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Etcd;
 using EtcdHa.Core.Tests.Staging;
+using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 

@@ -1,7 +1,7 @@
-using Etcdserverpb;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Quorum;
 using EtcdHa.Core.Runs;
+using Etcdserverpb;
 using Google.Protobuf;
 
 namespace EtcdHa.Core.Tests.Runs;

@@ -73,7 +73,10 @@ internal sealed class TestCluster : IAsyncDisposable
         HealthTimeout = TimeSpan.FromSeconds(1),
         Governor = new GovernorSettings
         {
-            Health = TimeSpan.FromSeconds(1), Steady = TimeSpan.Zero, Restart = TimeSpan.FromSeconds(5), Stop = TimeSpan.FromSeconds(5),
+            Health = TimeSpan.FromSeconds(1),
+            Steady = TimeSpan.Zero,
+            Restart = TimeSpan.FromSeconds(5),
+            Stop = TimeSpan.FromSeconds(5),
             Pause = TimeSpan.FromMilliseconds(100),
         },
     };

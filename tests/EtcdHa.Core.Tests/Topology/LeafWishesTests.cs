@@ -1,5 +1,5 @@
-using EtcdHa.Core.Topology;
 using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Tests.Topology;
 
