@@ -20,6 +20,10 @@ internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
 {
+    // A kubelet starts a changed static pod within a few seconds of the old pod's exit.
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KubeletRestartTime = TimeSpan.FromSeconds(60);
+
     private HostApiServer? _found;
 
     public HostSession Session => session;
@@ -117,19 +121,31 @@ internal sealed class ApiServerHost(
         return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
     }
 
-    /// <summary>Waits for an API server that was started with these endpoints and is ready.</summary>
+    /// <summary>Waits for an API server that was started with these endpoints and is ready. Restarts the kubelet once if it does not
+    /// start the API server.</summary>
     /// <param name="old">Processes that must have exited.</param>
     /// <returns>Why the API server is not ready when the time is up; null if it is ready.</returns>
     public async Task<string?> WaitAsync(
         IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
         long start = clock.GetTimestamp();
+        (long seenAt, bool isKubeletRestarted) = (start, false);
         while (true)
         {
             string? why;
             try
             {
                 HostApiServer now = await session.AskAsync(HostApiServer.Query, cancellationToken);
+                if (now.Processes.Count > 0)
+                {
+                    seenAt = clock.GetTimestamp();
+                }
+                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= StartTime)
+                {
+                    isKubeletRestarted = true;
+                    await RestartKubeletAsync(cancellationToken);
+                }
+
                 why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))) ? "the old process is still running"
                     : now.Processes is [] ? "no kube-apiserver process is running"
                     : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "it runs with other endpoints"
@@ -146,6 +162,24 @@ internal sealed class ApiServerHost(
             }
 
             await Task.Delay(ApiServerRollout.Pause, clock, cancellationToken);
+        }
+    }
+
+    // A kubelet that has not reached an API server since it started deletes no pod, so the new static pod waits for the old one forever.
+    // A restart of the kubelet makes it forget the old pod, and also the crash back-off.
+    private async Task RestartKubeletAsync(CancellationToken cancellationToken)
+    {
+        log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
+        try
+        {
+            RemoteOutput restarted = await session.ChangeAsync(
+                "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", KubeletRestartTime, cancellationToken);
+            restarted.ThrowIfFailed();
+        }
+        catch (EtcdHaException e)
+        {
+            // The caller's wait goes on, and so does its rollback.
+            log.Warning($"{HostName}: the kubelet could not be restarted. Run 'sudo systemctl restart kubelet' there. {e.Message}");
         }
     }
 

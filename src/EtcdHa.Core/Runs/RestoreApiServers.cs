@@ -96,10 +96,7 @@ internal sealed class RestoreApiServers(
         else if (host.Exists)
         {
             _servers.Add(host);
-            if (host.Found.Processes.Count > 0)
-            {
-                host.RequireRestartable();
-            }
+            host.RequireRestartable();
         }
     }
 }

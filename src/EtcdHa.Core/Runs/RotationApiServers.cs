@@ -24,7 +24,11 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
                 events.Warning($"{host.HostName}: the API server cannot be restarted automatically, because {obstacle}. "
                     + $"The rotation will stop when you need to restart it{Rollout.OutageNotice}.");
             }
-            else if (isEtcdHealthy && host.RestartObstacle is null && await host.IsReadyAsync(cancellationToken) == false)
+            else if (host.RestartObstacle is { } reason)
+            {
+                events.Warning($"{host.HostName}: the API server is not running, and the rotation cannot start it, because {reason}.");
+            }
+            else if (isEtcdHealthy && await host.IsReadyAsync(cancellationToken) == false)
             {
                 events.Warning($"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
                     + "will stop before the new CA signs certificates. Repair the API server first.");

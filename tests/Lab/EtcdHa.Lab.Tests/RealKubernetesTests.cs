@@ -92,6 +92,39 @@ public sealed class RealKubernetesTests
 
     [LabFact]
     [Soak]
+    public void A_restore_starts_an_API_server_whose_kubelet_started_during_the_outage_and_reports_a_stopped_kubelet()
+    {
+        const string Restore = "T | Restore-EtcdCluster -Snapshot $backup.Snapshot.Path -ClusterName infra0 -HealthTimeoutSec 90";
+        const string Stop = "systemctl stop kubelet; pkill -9 -x kube-apiserver";
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
+        (LabHost member, LabHost controlPlane) = (hosts[0], hosts[1]);
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder, $"{member.Name}={member.Address}");
+        InitControlPlane(folder, controlPlane);
+        controlPlane.Kubectl("create configmap in-the-backup");
+        folder.Succeed("$backup = T | Backup-EtcdCluster -Path ./backups");
+        MemberData.LoseHost(member);
+
+        // As after a reboot: this kubelet has never reached an API server, and the API server is in the crash back-off.
+        controlPlane.Root(
+            $"""
+            {Stop}
+            systemctl start kubelet
+            until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 40s.*container=kube-apiserver'; do
+                pkill -9 -x kube-apiserver || sleep 0.5
+            done
+            """,
+            timeoutSec: 180);
+        folder.Succeed(Restore);
+        controlPlane.Kubectl("get configmap in-the-backup");
+
+        controlPlane.Root(Stop);
+        MemberData.LoseHost(member);
+        Assert.Equal("RestoredWithoutApiServers", folder.ErrorOf(Restore));
+    }
+
+    [LabFact]
+    [Soak]
     public void K1_A_member_in_the_crash_back_off_of_a_real_kubelet_is_restarted_once_the_cause_is_fixed()
     {
         LabHost host = LabEnvironment.Hosts()[2];
