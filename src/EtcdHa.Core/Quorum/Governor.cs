@@ -239,6 +239,36 @@ internal sealed class Governor(
         }
     }
 
+    /// <summary>Removes a member of the topology from the member list. A healthy member is stopped first if the quorum allows it: an etcd
+    /// that is stopped finishes the requests it has accepted, while an etcd that is removed fails them with "raft: stopped", which clients
+    /// do not retry. If the removal then fails, the member is started again.</summary>
+    /// <param name="id">The member's ID, in hex.</param>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the member was neither stopped nor removed.</exception>
+    public async Task<ClusterView> RemoveAsync(EtcdMember member, string id, CancellationToken cancellationToken)
+    {
+        var removal = new Disturbance(EtcdQuorumStep.Remove, member);
+        bool wasStopped = await StopBeforeRemovalAsync(member, id, removal, cancellationToken);
+        try
+        {
+            return await ChangeMembersAsync(new MemberRemoved(id), removal, cancellationToken);
+        }
+        catch (EtcdClusterException) when (wasStopped)
+        {
+            log.Warning($"{member} was stopped but could not be removed. Starting it again.");
+            try
+            {
+                await MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken);
+            }
+            catch (EtcdHaException e)
+            {
+                log.Warning($"{member} did not start: {e.Message} Run Start-EtcdMember -Member {member}.");
+            }
+
+            throw;
+        }
+    }
+
     /// <summary>Waits until a member may be disturbed. A leader has handed its leadership to another member then.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: it may not; nothing was touched.</exception>
     /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: it would not be let in again; nothing was
@@ -458,6 +488,26 @@ internal sealed class Governor(
 
             await Task.Delay(PauseAfter(view, start), clock, cancellationToken);
         }
+    }
+
+    private async Task<bool> StopBeforeRemovalAsync(EtcdMember member, string id, Disturbance removal, CancellationToken cancellationToken)
+    {
+        if ((await _watch.LookAsync([], cancellationToken)).Find(member) is not { Service: EtcdMemberService.Serving } found
+            || found.Id != id)
+        {
+            return false;
+        }
+
+        (ClusterView view, _) = await ClearAsync(removal, cancellationToken);
+        if (!QuorumRule.CanStopBeforeRemoval(member, view))
+        {
+            log.Warning($"{member} cannot be stopped before it is removed. Requests that it is processing at that moment may fail.");
+            return false;
+        }
+
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        await MemberStop.TakeManifestOutAsync(session, topology, member, view.Hosts[member.Name], cancellationToken);
+        return true;
     }
 
     // What is waited for comes soon as a rule.

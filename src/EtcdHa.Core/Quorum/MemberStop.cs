@@ -35,6 +35,14 @@ internal static class MemberStop
             throw refusal;
         }
 
+        await TakeManifestOutAsync(session, topology, member, now, cancellationToken);
+    }
+
+    /// <summary>Moves the manifest to where <see cref="StartAsync"/> finds it, and waits until etcd has exited.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
+    public static async Task TakeManifestOutAsync(
+        HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, CancellationToken cancellationToken)
+    {
         string stop = (now.Manifest is null ? "" : AsideScript.MakeRoom) + AsideScript.Stop(
             MemberSteps.ManifestPath, now.Own, topology.DataDirectory, MemberRestart.EndTime, isForGood: true,
             keptAs: MemberSteps.StoppedManifestPath);

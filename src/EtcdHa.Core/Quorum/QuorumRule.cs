@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Topology;
 using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Quorum;
@@ -33,6 +34,12 @@ internal static class QuorumRule
             Remedy = judgement.Remedy,
         };
     }
+
+    /// <summary>Whether the others keep the quorum while a member is stopped but not yet removed, and its kubelet can stop it.</summary>
+    public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
+        => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data }
+            && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
+            && Decide(new Disturbance(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == OthersServe;
 
     // The first that holds decides.
     private static Judgement Judge(Disturbance disturbance, ClusterView view, Numbers numbers, TimeSpan steady)

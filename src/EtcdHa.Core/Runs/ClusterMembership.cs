@@ -165,9 +165,14 @@ internal sealed class ClusterMembership(
         await LockAsync(cancellationToken);
         await _governor.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
         events.Progress(Member, "Removing it from the cluster");
+        if (!onlyDead)
+        {
+            return await _governor.RemoveAsync(Member, id, cancellationToken);
+        }
+
         return await _governor.ChangeMembersAsync(
             new MemberRemoved(id), new Disturbance(EtcdQuorumStep.Remove, Member), cancellationToken,
-            view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
+            view => view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
                 ? new EtcdClusterException("EtcdMemberServes", Member.Name) { Subject = back }
                 : null);
     }

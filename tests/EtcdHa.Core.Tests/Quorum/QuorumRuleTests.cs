@@ -236,6 +236,32 @@ public sealed partial class QuorumRuleTests
         Assert.False(ClusterView.Works(learner with { IsLearner = false }));
     }
 
+    [Theory]
+    [InlineData("SSS", true)]
+    [InlineData("SSSS", true)]
+    [InlineData("SSSSN", true)]
+    [InlineData("SS", false)]
+    [InlineData("SSSN", false)]
+    [InlineData("SSS?", false)]
+    [InlineData("NNN", false)]
+    public void A_member_is_stopped_before_its_removal_only_if_the_others_are_a_quorum_of_the_old_size(string members, bool expected)
+    {
+        ClusterView view = On(View(members), Fit with { DataIds = new WalMetadata(0, 1) }) with { SteadyFor = TimeSpan.Zero };
+
+        Assert.Equal(expected, QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
+    }
+
+    [Fact]
+    public void A_member_is_not_stopped_before_its_removal_unless_its_own_host_can_stop_it()
+    {
+        ClusterView view = View("SSS");
+        HostEtcd own = Fit with { DataIds = new WalMetadata(0, 1) };
+        HostEtcd[] others = [Fit, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }];
+
+        Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
+        Assert.All(others, host => Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], On(view, host))));
+    }
+
     private static ClusterView On(ClusterView view, HostEtcd host) => view with { Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = host } };
 
     private static (EtcdQuorumVerdict, EtcdQuorumReason) Verdict(ClusterView view) => (Decide(view, Restart).Verdict, Decide(view, Restart).Reason);

@@ -17,7 +17,13 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[1], hosts[2]], staging);
 
         EtcdMembershipChange joined = Change(session, $"Add-EtcdMember infra3={hosts[3].Address}");
+        hosts[0].Root("pid=$(pgrep -x etcd); setsid -f tail -n +1 -f --pid=$pid $(ls -t /var/log/pods/*/etcd/*.log | head -n 1) > /run/etcd.log 2>&1");
         EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member infra0");
+
+        // An etcd that is removed while it runs fails the requests that it has accepted. An etcd that is stopped first finishes them.
+        string log = hosts[0].Root("cat /run/etcd.log");
+        Assert.DoesNotContain("permanently removed", log, StringComparison.Ordinal);
+        Assert.Contains("received signal", log, StringComparison.Ordinal);
 
         Assert.Equal((EtcdMembershipStatus.Joined, 4, 4), (joined.Status, joined.Voters, joined.Serving));
         Assert.Equal((EtcdMembershipStatus.Left, 3, 3), (left.Status, left.Voters, left.Serving));
@@ -28,6 +34,27 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Equal(EtcdTopology.NoCaKeyHost, left.Topology.CaKeyHost);
         hosts[0].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task A_member_that_was_stopped_for_its_removal_is_started_again_when_another_member_fails()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, out _);
+        Task failure = Task.Run(
+            () =>
+            {
+                hosts[2].Root("until [ -e /etc/kubernetes/etcd.yaml.stopped ]; do sleep 0.05; done");
+                hosts[1].Root("rm /etc/kubernetes/manifests/etcd.yaml; kill -9 $(pgrep -x etcd)");
+            },
+            TestContext.Current.CancellationToken);
+
+        string error = Refusal(session, "Remove-EtcdMember -Member infra2 -HealthTimeoutSec 15");
+
+        await failure;
+        Assert.Contains(error, (string[])["QuorumNotKept", "EtcdMembersNotChanged"]);
+        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.Serving, TimeSpan.FromMinutes(1)));
     }
 
     [LabFact]
