@@ -1,3 +1,4 @@
+using EtcdHa.Core.Topology;
 using System.Globalization;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -23,7 +24,7 @@ internal static class DataCare
         {
             AlarmResponse answer = await connection.Maintenance.AlarmAsync(
                 new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, cancellationToken: limit);
-            return [.. answer.Alarms.Select(alarm => (EtcdHealthText.Id(alarm.MemberID), (EtcdAlarmKind)alarm.Alarm))];
+            return [.. answer.Alarms.Select(alarm => (EtcdIds.Hex(alarm.MemberID), (EtcdAlarmKind)alarm.Alarm))];
         });
 
     /// <summary>Rewrites the member's database without its free pages; it answers nobody meanwhile.</summary>

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Topology;
 using System.Diagnostics;
 using System.Globalization;
 using EtcdHa.Core.Remote;
@@ -142,7 +143,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         MemberListResponse answer = await connection.Cluster.MemberListAsync(
             new MemberListRequest { Linearizable = false }, cancellationToken: cancellation);
         return [.. answer.Members.Select(member => new EtcdClusterMember(
-            EtcdHealthText.Id(member.ID), RemoteText.Clean(member.Name), [.. member.PeerURLs], [.. member.ClientURLs], member.IsLearner))];
+            EtcdIds.Hex(member.ID), RemoteText.Clean(member.Name), [.. member.PeerURLs], [.. member.ClientURLs], member.IsLearner))];
     }
 
     private async Task<T> CallAsync<T>(

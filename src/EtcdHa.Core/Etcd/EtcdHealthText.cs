@@ -60,9 +60,6 @@ internal static class EtcdHealthText
         return $"{number} {SizeUnits[unit]}";
     }
 
-    /// <summary>A member's or cluster's ID: lower-case hex without zeros in front (<c>f4b8d9506752fd3</c>).</summary>
-    public static string Id(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
-
     /// <summary>An alarm's name by its number in etcd's protocol; one etcdctl does not know is UNKNOWN.</summary>
     internal static string Alarm(int type) => type switch
     {

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Topology;
 using EtcdHa.Core.Remote;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -26,11 +27,11 @@ internal static class EtcdStatus
         return Newer(row, status) with
         {
             Version = RemoteText.Clean(status.Version),
-            MemberId = status.Header is { } header ? EtcdHealthText.Id(header.MemberId) : null,
-            ClusterId = status.Header is { } same ? EtcdHealthText.Id(same.ClusterId) : null,
+            MemberId = status.Header is { } header ? EtcdIds.Hex(header.MemberId) : null,
+            ClusterId = status.Header is { } same ? EtcdIds.Hex(same.ClusterId) : null,
             IsLeader = status.Leader != 0 && status.Leader == status.Header?.MemberId,
             IsLearner = status.IsLearner,
-            LeaderId = status.Leader == 0 ? null : EtcdHealthText.Id(status.Leader),
+            LeaderId = status.Leader == 0 ? null : EtcdIds.Hex(status.Leader),
             RaftTerm = status.RaftTerm,
             RaftIndex = status.RaftIndex,
             RaftAppliedIndex = status.RaftAppliedIndex == 0 ? null : status.RaftAppliedIndex,

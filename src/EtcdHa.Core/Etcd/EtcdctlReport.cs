@@ -82,7 +82,7 @@ internal static class EtcdctlReport
     // by its endpoint goes by that.
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
-            ? EtcdHealthText.Id(EtcdIds.MemberId(topology, member))
+            ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))
             : row.Member?.Name ?? "unknown");
 
     private static string[] Cells(EtcdEndpointHealth row)

@@ -21,7 +21,8 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health
         PlanRequest request, RunEvents events, CancellationToken cancellationToken)
     {
         Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = AskAsync(request.Topology, cancellationToken);
-        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(request, hosts, throttleLimit, events, cancellationToken);
+        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(
+            request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await ClusterLook.ForEachHostAsync(looks.Select(l => l.Member), throttleLimit, events, async (member, token) =>

@@ -78,7 +78,7 @@ internal sealed class ClusterGuard(
             {
                 HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
                 session.Begin(run);
-                await new DataRestorer(session, new(topology, host.Member, host.HostName, stagingPath)).EndAsync(cancellationToken);
+                await RestoreMark.RemoveFolderAsync(session, topology, cancellationToken);
                 await session.ReleaseLockAsync();
             }
         }

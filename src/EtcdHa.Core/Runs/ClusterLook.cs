@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Hosts;
-using EtcdHa.Core.Procedures;
 
 namespace EtcdHa.Core.Runs;
 
@@ -9,11 +8,6 @@ internal static class ClusterLook
 {
     /// <summary>Looks at every host; those that fail are told to <see cref="RunEvents.HostFailed"/>.</summary>
     /// <returns>What was seen, in the order of the request's members; fewer than these when hosts failed.</returns>
-    public static Task<IReadOnlyList<MemberLook>> AtAllAsync(
-        PlanRequest request, ClusterHosts hosts, int throttleLimit, RunEvents events, CancellationToken cancellationToken)
-        => AtAllAsync(request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
-
-    /// <summary>The same with another look than the procedure's.</summary>
     public static async Task<IReadOnlyList<T>> AtAllAsync<T>(
         PlanRequest request, ClusterHosts hosts, int throttleLimit, RunEvents events,
         Func<HostSession, MemberSite, CancellationToken, Task<T>> look, CancellationToken cancellationToken)

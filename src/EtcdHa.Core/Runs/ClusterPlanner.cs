@@ -27,7 +27,8 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
-        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(request, hosts, throttleLimit, events, cancellationToken);
+        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(
+            request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
         if (CaKeyPlacement.MayChoose(request.Topology))
         {
             request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, looks) };

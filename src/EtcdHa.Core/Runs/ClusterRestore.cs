@@ -391,7 +391,10 @@ internal sealed class ClusterRestore(
         DataPosition? restored = source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(hosts, Members.MaxBy(m => MarkOf(m) is not null)!, KeptPath, cancellationToken);
-        await ForEachAsync(Members, "Cleaning up", (_, restorer, token) => restorer.EndAsync(token), cancellationToken);
+        await ForEachAsync(
+            Members, "Cleaning up",
+            async (site, _, token) => await RestoreMark.RemoveFolderAsync(await hosts.OpenAsync(site.Member, token), site.Topology, token),
+            cancellationToken);
         return new EtcdClusterRestore
         {
             Topology = _wanted,

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Topology;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -101,7 +102,7 @@ public sealed partial class EtcdHealthTextTests
         string[] written = [.. rows.RootElement.EnumerateArray().Select(row =>
         {
             JsonElement status = row.GetProperty("Status");
-            return $"{row.GetProperty("Endpoint").GetString()}, {EtcdHealthText.Id(status.GetProperty("header").GetProperty("member_id").GetUInt64())}, "
+            return $"{row.GetProperty("Endpoint").GetString()}, {EtcdIds.Hex(status.GetProperty("header").GetProperty("member_id").GetUInt64())}, "
                 + $"{status.GetProperty("version").GetString()}, {EtcdHealthText.Size(status.GetProperty("dbSize").GetInt64())}";
         })];
 
@@ -113,7 +114,7 @@ public sealed partial class EtcdHealthTextTests
     }
 
     [Fact]
-    public void An_id_has_no_zeros_in_front() => Assert.Equal("f4b8d9506752fd3", EtcdHealthText.Id(1102130205020205011));
+    public void An_id_has_no_zeros_in_front() => Assert.Equal("f4b8d9506752fd3", EtcdIds.Hex(1102130205020205011));
 
     private static EtcdEndpointHealth Read(string line)
     {

@@ -1,9 +1,9 @@
-using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts.Scheduling;
 using EtcdHa.Core.Runs;
 using EtcdHa.Core.Tests.Hosts;
 using EtcdHa.Core.Tests.Hosts.DataDirectory;
 using EtcdHa.Core.Tests.Topology;
+using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Tests.Runs;
 
@@ -72,7 +72,7 @@ public sealed class BackupScheduleTests
         File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
         cluster.Host.Write($"{BackupScript.Folder}/c-2026-12-23T080000Z-r2.db", "old");
         Assert.Null((await LookAsync()).LastBackup);
-        cluster.Host.Write($"{BackupScript.Folder}/{EtcdHealthText.Id(WalBytes.Ids.ClusterId)}-2025-12-23T080000Z-r1.db", "new");
+        cluster.Host.Write($"{BackupScript.Folder}/{EtcdIds.Hex(WalBytes.Ids.ClusterId)}-2025-12-23T080000Z-r1.db", "new");
         Assert.Equal(2025, (await LookAsync()).LastBackup?.Year);
 
         Task<EtcdBackupSchedule> LookAsync()

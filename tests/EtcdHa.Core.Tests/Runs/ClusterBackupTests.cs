@@ -1,3 +1,4 @@
+using EtcdHa.Core.Topology;
 using EtcdHa.Core.Backups;
 using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts.Scheduling;
@@ -207,7 +208,7 @@ public sealed class ClusterBackupTests : IDisposable
     public async Task The_latest_data_of_the_hosts_own_cluster_comes_first_whatever_clocks_said_and_one_that_fails_keeps_no_other()
     {
         await using TestCluster cluster = await StartAsync();
-        string own = EtcdHealthText.Id(WalBytes.Ids.ClusterId);
+        string own = EtcdIds.Hex(WalBytes.Ids.ClusterId);
         string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
         cluster.Host.Write(wal, "");
         File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);

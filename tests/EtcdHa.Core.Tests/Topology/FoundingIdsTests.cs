@@ -1,4 +1,3 @@
-using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Tests.Pki;
 using EtcdHa.Core.Topology;
 
@@ -7,7 +6,7 @@ namespace EtcdHa.Core.Tests.Topology;
 public sealed class FoundingIdsTests
 {
     private static readonly EtcdTopology Cluster = Make.Topology() with { InitialClusterToken = "this-build" };
-    private static readonly string Founded = EtcdHealthText.Id(EtcdIds.ClusterId(Cluster));
+    private static readonly string Founded = EtcdIds.Hex(EtcdIds.ClusterId(Cluster));
 
     [Fact]
     public void The_cluster_the_topology_founds_needs_no_words_whatever_its_members_ids_are() =>
@@ -19,7 +18,7 @@ public sealed class FoundingIdsTests
     {
         EtcdTopology grown = Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
 
-        Assert.NotEqual(Founded, EtcdHealthText.Id(EtcdIds.ClusterId(grown)));
+        Assert.NotEqual(Founded, EtcdIds.Hex(EtcdIds.ClusterId(grown)));
         Assert.All(Explain(grown, Founded, Founded, Founded, Founded, Founded), text => Assert.Empty(text));
     }
 
@@ -70,7 +69,7 @@ public sealed class FoundingIdsTests
     {
         EtcdTopology five = Cluster with { InitialClusterToken = token, Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
         EtcdTopology three = five with { Members = Cluster.Members };
-        RunningIds[] answers = [.. three.Members.Select(m => new RunningIds(m, EtcdHealthText.Id(EtcdIds.ClusterId(five)), EtcdHealthText.Id(EtcdIds.MemberId(five, m))))];
+        RunningIds[] answers = [.. three.Members.Select(m => new RunningIds(m, EtcdIds.Hex(EtcdIds.ClusterId(five)), EtcdIds.Hex(EtcdIds.MemberId(five, m))))];
 
         Assert.All(FoundingIds.Explain(three, answers), text => Assert.Equal(isProven, text.Length == 0));
     }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Topology;
 
 namespace EtcdHa.Core.Hosts.DataDirectory;
@@ -26,7 +25,7 @@ internal sealed record DataDirectoryJudgement(EtcdDataOwner Owner, string Text)
             return new(EtcdDataOwner.Unknown, $"{found.Path} holds the data of a member, and whose it is cannot be told: {why}");
         }
 
-        string whose = $"member {EtcdHealthText.Id(ids.MemberId)} of cluster {EtcdHealthText.Id(ids.ClusterId)}";
+        string whose = $"member {EtcdIds.Hex(ids.MemberId)} of cluster {EtcdIds.Hex(ids.ClusterId)}";
         string holds = $"{found.Path} holds the data of {whose}{Written(found)}";
         if (topology.ClusterId is null && !EtcdIds.AreKnown(topology))
         {
@@ -35,7 +34,7 @@ internal sealed record DataDirectoryJudgement(EtcdDataOwner Owner, string Text)
                 holds + "; the topology's initial-cluster-token is still to be made, so there is nothing to compare it with");
         }
 
-        string founded = EtcdHealthText.Id(EtcdIds.ClusterId(topology));
+        string founded = EtcdIds.Hex(EtcdIds.ClusterId(topology));
         return !FoundingIds.IsFoundedBy(topology, ids.ClusterId)
             ? new(EtcdDataOwner.AnotherCluster, $"{holds}; the topology founds cluster {founded}{OtherFounding(topology, ids)}")
             : ids.MemberId == EtcdIds.MemberId(topology, member)
@@ -62,6 +61,6 @@ internal sealed record DataDirectoryJudgement(EtcdDataOwner Owner, string Text)
     private static string WhichMember(EtcdTopology topology, EtcdMember member, WalMetadata ids)
         => topology.Members.FirstOrDefault(m => EtcdIds.MemberId(topology, m) == ids.MemberId) is { } other
             ? $"the data of {other.Name}, not of {member.Name}"
-            : $"not the ID {member.Name} was founded with, {EtcdHealthText.Id(EtcdIds.MemberId(topology, member))}: "
+            : $"not the ID {member.Name} was founded with, {EtcdIds.Hex(EtcdIds.MemberId(topology, member))}: "
                 + "it was added later, or its peer URL was another one";
 }

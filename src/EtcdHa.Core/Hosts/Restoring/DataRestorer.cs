@@ -133,10 +133,6 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
         "begin to start the members", "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
         cancellationToken);
 
-    /// <summary>Removes what the restore worked with; the old data stays where it was moved to.</summary>
-    public Task EndAsync(CancellationToken cancellationToken)
-        => ChangeAsync("end the restore", "rm -rf -- \"$folder\"\n", ShortTime, cancellationToken);
-
     private string Script(string text) => Begin + text.ReplaceLineEndings("\n");
 
     private async Task ChangeAsync(string what, string script, TimeSpan time, CancellationToken cancellationToken)

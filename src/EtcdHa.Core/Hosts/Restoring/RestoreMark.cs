@@ -15,6 +15,13 @@ internal sealed record RestoreMark(string Token, string Source, RestoreRevisions
     /// <summary>Where a restore works on a host: beside the member's data, to be renamed into its place.</summary>
     public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
 
+    /// <summary>Removes the restore's working folder from a host. The old data stays where the restore moved it.</summary>
+    public static async Task RemoveFolderAsync(HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        string script = $"rm -rf -- {PosixShell.Quote(Folder(topology))}\n";
+        (await session.ChangeAsync("end the restore", script, TimeSpan.FromMinutes(2), cancellationToken)).ThrowIfNotWritten();
+    }
+
     /// <summary>Null: none was begun, or the last one came to its end.</summary>
     public static HostQuery<RestoreMark?> Query(EtcdTopology topology) => new(
         $$"""

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Etcd;
 using EtcdHa.Core.Hosts.DataDirectory;
 using EtcdHa.Core.Planning;
 using EtcdHa.Core.Topology;
@@ -56,7 +55,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         return new(Script, answer => Read(answer) with
         {
-            ClusterId = answer.Of(data).Metadata is { } ids ? EtcdHealthText.Id(ids.ClusterId) : null,
+            ClusterId = answer.Of(data).Metadata is { } ids ? EtcdIds.Hex(ids.ClusterId) : null,
         })
         {
             Steps = [new UnitStep(BackupUnits.Timer, [], ""), new UnitStep(BackupUnits.Service, [], "")],

@@ -81,10 +81,10 @@ public sealed class DataRestorerTests
         host.Write("/var/lib/etcd/member/snap/db", "new");
         DataRestorer restorer = On(host);
         await restorer.MarkAsync("source", new(7, 900), Token);
-        await restorer.EndAsync(Token);
+        await RestoreMark.RemoveFolderAsync(host.Session, Topology, Token);
 
         await restorer.MarkStartedAsync(Token);
-        await restorer.EndAsync(Token);
+        await RestoreMark.RemoveFolderAsync(host.Session, Topology, Token);
 
         Assert.False(Directory.Exists(host[Folder]));
     }
