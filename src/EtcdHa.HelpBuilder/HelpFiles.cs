@@ -22,7 +22,7 @@ internal static class HelpFiles
         {
             [Maml] = MamlWriter.Write([.. Cmdlets(root).Select(cmdlet => new CmdletHelp(cmdlet, texts))]),
             [Errors] = ErrorTopic.Write(Path.Combine(root, "src/EtcdHa.Model/Errors/Errors.resx")),
-            [Topology] = TopologyTopic.Write(Path.Combine(root, "src/EtcdHa.Core/Topology/etcd-topology.schema.json")),
+            [Topology] = TopologyTopic.Write(Path.Combine(root, "src/EtcdHa.Core/Spec/Topology/etcd-topology.schema.json")),
         };
     }
 

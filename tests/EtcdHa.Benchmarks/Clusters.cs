@@ -1,5 +1,5 @@
-using EtcdHa.Core.Releases;
-using EtcdHa.Core.Topology;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Benchmarks;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Benchmarks;
 
@@ -91,7 +92,7 @@ internal sealed class LargeSnapshot : IDisposable
         BinaryPrimitives.WriteUInt64LittleEndian(meta[16..], pages - 1);
         BinaryPrimitives.WriteUInt64LittleEndian(meta[32..], ulong.MaxValue);
         BinaryPrimitives.WriteUInt64LittleEndian(meta[40..], pages);
-        Core.Snapshots.BoltMeta.Renumber(page, transaction);
+        BoltMeta.Renumber(page, transaction);
         Write(page, 4, 0);
     }
 

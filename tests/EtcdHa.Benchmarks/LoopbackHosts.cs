@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Benchmarks;
 

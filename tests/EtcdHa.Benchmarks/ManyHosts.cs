@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using EtcdHa.Benchmarks.Scenarios;
-using EtcdHa.Core.Hosts;
-using EtcdHa.Core.Planning;
-using EtcdHa.Core.Ssh.SshNet;
-using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Benchmarks;
 

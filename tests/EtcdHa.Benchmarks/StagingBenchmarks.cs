@@ -1,5 +1,5 @@
 using BenchmarkDotNet.Attributes;
-using EtcdHa.Core.Kubeadm;
+using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Benchmarks;

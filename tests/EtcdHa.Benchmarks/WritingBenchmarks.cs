@@ -1,6 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using EtcdHa.Core.Kubeadm;
-using EtcdHa.Core.StaticPods;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Benchmarks;
 

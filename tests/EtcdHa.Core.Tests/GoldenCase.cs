@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Kubeadm;
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Releases;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Tests;
 

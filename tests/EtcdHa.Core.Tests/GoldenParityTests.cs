@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text;
-using EtcdHa.Core.Kubeadm;
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Releases;
-using EtcdHa.Core.StaticPods;
-using EtcdHa.Core.Tests.Pki;
-using EtcdHa.Core.Tests.StaticPods;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Documents.StaticPods;
 
 namespace EtcdHa.Core.Tests;
 

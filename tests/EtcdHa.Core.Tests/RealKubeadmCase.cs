@@ -1,6 +1,6 @@
-using EtcdHa.Core.Kubeadm;
-using EtcdHa.Core.Releases;
-using EtcdHa.Core.Tests.Topology;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests;
 

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Releases;
-using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests;
 

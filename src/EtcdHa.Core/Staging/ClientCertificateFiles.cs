@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Etcd;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 

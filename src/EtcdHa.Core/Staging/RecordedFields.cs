@@ -1,5 +1,3 @@
-using EtcdHa.Core.Files;
-
 namespace EtcdHa.Core.Staging;
 
 /// <summary>The fields that commands record in the topology file and its staged copy. A topology in a variable may predate them.</summary>

@@ -1,5 +1,5 @@
 using System.Text;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 

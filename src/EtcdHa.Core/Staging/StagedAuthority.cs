@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 

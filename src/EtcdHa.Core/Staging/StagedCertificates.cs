@@ -1,5 +1,5 @@
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Releases;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Staging;
 

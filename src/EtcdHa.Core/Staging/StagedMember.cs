@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using EtcdHa.Core.Hosts.Certificates;
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Planning;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Staging;
 

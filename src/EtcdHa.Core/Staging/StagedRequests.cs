@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Topology;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 

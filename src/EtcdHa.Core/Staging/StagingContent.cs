@@ -1,4 +1,4 @@
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 

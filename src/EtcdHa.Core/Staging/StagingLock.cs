@@ -1,4 +1,4 @@
-using EtcdHa.Core.Locks;
+using EtcdHa.Core.Host.Locks;
 
 namespace EtcdHa.Core.Staging;
 

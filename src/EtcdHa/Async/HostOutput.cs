@@ -1,4 +1,4 @@
-using EtcdHa.Core.Remote;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Async;
 

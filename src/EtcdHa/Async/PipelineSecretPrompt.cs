@@ -1,5 +1,5 @@
 using System.Security;
-using EtcdHa.Core.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Async;
 

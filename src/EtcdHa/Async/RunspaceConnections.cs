@@ -1,6 +1,6 @@
 using System.Management.Automation.Runspaces;
 using System.Runtime.CompilerServices;
-using EtcdHa.Core.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Async;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Yaml;
+using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 

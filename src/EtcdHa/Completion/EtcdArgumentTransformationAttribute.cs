@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Globalization;
-using EtcdHa.Core.Yaml;
+using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 

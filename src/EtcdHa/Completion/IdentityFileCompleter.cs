@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Management.Automation.Language;
-using EtcdHa.Core.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Completion;
 

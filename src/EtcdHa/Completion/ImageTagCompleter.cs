@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Management.Automation.Language;
-using EtcdHa.Core.Releases;
+using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Releases;
+using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Management.Automation.Language;
 using EtcdHa.Commands;
-using EtcdHa.Core.Files;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;

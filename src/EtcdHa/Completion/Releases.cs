@@ -1,5 +1,5 @@
 using System.Collections;
-using EtcdHa.Core.Releases;
+using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 

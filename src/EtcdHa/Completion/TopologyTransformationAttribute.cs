@@ -1,5 +1,5 @@
-using EtcdHa.Core.Files;
-using EtcdHa.Core.Topology;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;
 

@@ -1,9 +1,9 @@
 using System.Collections;
 using System.Globalization;
-using EtcdHa.Core.Etcd;
-using EtcdHa.Core.Planning;
-using EtcdHa.Core.Releases;
-using EtcdHa.Core.Yaml;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Formatting;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using EtcdHa.Core.Snapshots;
-using EtcdHa.Core.Ssh.HostKeys;
-using EtcdHa.Core.Ssh.Target;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Transport.Ssh.HostKeys;
+using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Etcd;
-using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 

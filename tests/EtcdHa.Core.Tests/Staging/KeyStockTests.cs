@@ -1,4 +1,4 @@
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Tests.Staging;

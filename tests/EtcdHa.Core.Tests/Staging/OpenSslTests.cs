@@ -1,5 +1,5 @@
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 

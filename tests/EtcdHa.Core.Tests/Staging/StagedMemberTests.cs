@@ -1,8 +1,8 @@
-using EtcdHa.Core.Etcd;
-using EtcdHa.Core.Pki;
-using EtcdHa.Core.Planning;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 

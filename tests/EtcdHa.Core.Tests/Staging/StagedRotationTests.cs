@@ -1,6 +1,6 @@
-using EtcdHa.Core.Pki;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Pki;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 

@@ -1,7 +1,6 @@
-using EtcdHa.Core.Files;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.StaticPods;
-using EtcdHa.Core.Tests.Topology;
+using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Staging;
 

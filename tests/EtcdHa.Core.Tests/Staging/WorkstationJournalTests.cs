@@ -1,8 +1,8 @@
-using EtcdHa.Core.Locks;
-using EtcdHa.Core.Remote;
-using EtcdHa.Core.Runs;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Runs;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Staging;
 

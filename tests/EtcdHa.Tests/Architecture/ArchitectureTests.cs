@@ -92,7 +92,7 @@ public partial class ArchitectureTests
     public void Every_cmdlet_has_a_file_of_its_own()
     {
         string folder = Path.Combine(BuiltModule.Root, "src/EtcdHa/Commands");
-        Assert.All(Cmdlets(), cmdlet => Assert.True(File.Exists(Path.Combine(folder, cmdlet.Name + ".cs")), cmdlet.Name));
+        Assert.All(Cmdlets(), cmdlet => Assert.Single(Directory.EnumerateFiles(folder, cmdlet.Name + ".cs", SearchOption.AllDirectories)));
         Assert.All(Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories), file =>
             Assert.True(CmdletDeclaration().Count(File.ReadAllText(file)) <= 1, file));
     }

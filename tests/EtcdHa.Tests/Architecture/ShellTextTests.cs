@@ -10,19 +10,19 @@ public sealed partial class ShellTextTests
 
     [Fact]
     public void Commands_are_sent_to_hosts_in_one_place() => Assert.Equal(
-        ["Remote/RemoteShell.cs"],
-        Sources(Core).Where(file => !file.StartsWith("Ssh/", StringComparison.Ordinal) && TransportUse().IsMatch(File.ReadAllText(Path.Combine(Core, file)))));
+        ["Transport/Shell/RemoteShell.cs"],
+        Sources(Core).Where(file => !file.StartsWith("Transport/Ssh/", StringComparison.Ordinal) && TransportUse().IsMatch(File.ReadAllText(Path.Combine(Core, file)))));
 
     [Fact]
     public void No_process_is_started_on_the_workstation() => Assert.DoesNotContain(
         Sources(Core), file => File.ReadAllText(Path.Combine(Core, file)).Contains("ProcessStartInfo", StringComparison.Ordinal));
 
     // A value between quotes that are written by hand would have to be escaped by hand. Words in capitals and exit codes are this code's own;
-    // RunText makes sentences, no shell text.
+    // the three named files make sentences and PowerShell commands, not shell text.
     [Fact]
     public void No_value_is_put_between_quotes_by_hand_where_shell_text_is_made() => Assert.Empty(
         Sources(Core)
-            .Where(file => file.Split('/')[0] is "Remote" or "Locks" or "Hosts" or "Reporting" && file != "Locks/RunText.cs")
+            .Where(file => file.Split('/') is not (["Spec" or "Documents" or "Staging", ..] or ["Transport", "Ssh", ..] or [.., "RunText.cs" or "PlanDocument.cs" or "RecoveryOptions.cs"]))
             .SelectMany(file => File.ReadAllLines(Path.Combine(Core, file)).Where(line => HandQuoted().IsMatch(line)).Select(line => $"{file}: {line.Trim()}")));
 
     private static string[] Sources(string folder) =>

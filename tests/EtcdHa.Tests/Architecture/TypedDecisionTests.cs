@@ -10,15 +10,15 @@ public sealed partial class TypedDecisionTests
     // What may look into a text, and why.
     private static readonly Dictionary<string, string> Allowed = new()
     {
-        ["EtcdHa.Core/Ssh/SshNet/SshErrors.cs: e.Message.Contains("] = "SSH.NET tells it in its message only",
-        ["EtcdHa.Core/Ssh/SshNet/SshErrors.cs: cause.Message.IndexOf("] = "a text: SSH.NET's, shortened",
-        ["EtcdHa.Core/Ssh/SshNet/SshAlgorithms.cs: message.Contains("] = "SSH.NET tells it in its message only",
-        ["EtcdHa.Core/Hosts/Preflight/WritablePathCheck.cs: reason.Contains("] = "mkdir tells it in its message only; LC_ALL is C",
-        ["EtcdHa.Core/Etcd/EtcdHealthText.cs: row.Error.StartsWith("] = "a text: etcdctl's, which ends some with a blank",
-        ["EtcdHa.Core/Hosts/Preflight/CheckResult.cs: error.Message.StartsWith("] = "a text: the host is named once",
-        ["EtcdHa.Core/Runs/ClusterInstaller.cs: row.Finding.Contains("] = "a text: the path is named once",
-        ["EtcdHa.Core/Runs/PlanRunner.cs: Value.Message.Contains("] = "a text: the member is named once",
-        ["EtcdHa.Core/Quorum/Governor.cs: error.Message.Contains("] = "a text: the member is named once",
+        ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: e.Message.Contains("] = "SSH.NET tells it in its message only",
+        ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: cause.Message.IndexOf("] = "a text: SSH.NET's, shortened",
+        ["EtcdHa.Core/Transport/Ssh/SshNet/SshAlgorithms.cs: message.Contains("] = "SSH.NET tells it in its message only",
+        ["EtcdHa.Core/Features/Preflight/WritablePathCheck.cs: reason.Contains("] = "mkdir tells it in its message only; LC_ALL is C",
+        ["EtcdHa.Core/Cluster/Etcd/EtcdHealthText.cs: row.Error.StartsWith("] = "a text: etcdctl's, which ends some with a blank",
+        ["EtcdHa.Core/Features/Preflight/CheckResult.cs: error.Message.StartsWith("] = "a text: the host is named once",
+        ["EtcdHa.Core/Features/Install/ClusterInstaller.cs: row.Finding.Contains("] = "a text: the path is named once",
+        ["EtcdHa.Core/Engine/HostFailures.cs: Value.Message.Contains("] = "a text: the member is named once",
+        ["EtcdHa.Core/Cluster/Quorum/Governor.cs: error.Message.Contains("] = "a text: the member is named once",
         ["EtcdHa/Errors/ErrorRecords.cs: exception.Message.Contains("] = "a text: the host is named once",
     };
 

@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Cluster.Etcd;
+
+/// <summary>Says in plain words what is wrong with a certificate of either side.</summary>
+internal static class CertificateFault
+{
+    public const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+    public const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
+
+    private const X509ChainStatusFlags NotOfThisCa = X509ChainStatusFlags.PartialChain
+        | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotSignatureValid;
+
+    /// <summary>The rules for both sides: the etcd CA alone is trusted; kubeadm's CAs publish no revocation list.</summary>
+    public static X509ChainPolicy Policy(X509Certificate2Collection trust, string usage)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.AddRange(trust);
+        policy.ApplicationPolicy.Add(new Oid(usage));
+        return policy;
+    }
+
+    /// <summary>The first fault of a server's certificate, or null.</summary>
+    public static string? OfServer(X509Certificate2? certificate, X509Chain? chain, string host, DateTimeOffset now)
+    {
+        if (certificate is null || chain is null)
+        {
+            return "server sent no certificate";
+        }
+
+        // Go, and so etcdctl, ignores the common name; .NET's own check would accept it.
+        string? fault = InChain(chain, now, "server")
+            ?? (certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false)
+                ? null
+                : $"is not valid for {host} ({ValidFor(certificate)})");
+        return fault is null ? null : "server certificate " + RemoteText.Clean(fault);
+    }
+
+    /// <summary>The first fault of the client's own certificate, or null. Asked only to explain why a server refused it.</summary>
+    public static string? OfClient(EtcdClientCredentials credentials, DateTimeOffset now)
+    {
+        using var chain = new X509Chain { ChainPolicy = Policy(credentials.Trust, ClientAuthentication) };
+        chain.ChainPolicy.ExtraStore.AddRange(credentials.Intermediates);
+        return chain.Build(credentials.Certificate) ? null : InChain(chain, now, "client");
+    }
+
+    // .NET ends a chain at a self-signed certificate only; Go, and so etcd, at the first that is trusted, whatever is above it.
+    private static string? InChain(X509Chain chain, DateTimeOffset now, string side)
+    {
+        X509ChainStatusFlags found = Flags(chain.ChainStatus);
+        X509Certificate2[] certificates = [.. chain.ChainElements.Select(e => e.Certificate)];
+        int anchor = Array.FindIndex(
+            certificates, Math.Min(1, certificates.Length), certificate => IsTrusted(certificate, chain.ChainPolicy.CustomTrustStore));
+        if (anchor > 0)
+        {
+            certificates = certificates[..(anchor + 1)];
+            found = Flags(chain.ChainElements.Take(anchor + 1).SelectMany(e => e.ChainElementStatus))
+                & ~(X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot);
+        }
+
+        if ((found & NotOfThisCa) != 0)
+        {
+            return $"is not signed by the etcd CA (its issuer is {chain.ChainElements[0].Certificate.Issuer})";
+        }
+
+        // .NET does not look at the times of a last certificate that is not self-signed.
+        if (OutOfTime(certificates, now.UtcDateTime) is { } outOfTime)
+        {
+            return outOfTime;
+        }
+
+        if (found.HasFlag(X509ChainStatusFlags.NotValidForUsage))
+        {
+            return $"is not for {side} authentication (extended key usage {side}Auth)";
+        }
+
+        return found == X509ChainStatusFlags.NoError ? null : $"is not accepted ({found})";
+    }
+
+    private static X509ChainStatusFlags Flags(IEnumerable<X509ChainStatus> statuses)
+        => statuses.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+
+    // Equals compares issuer and serial number only, which anybody can put into a certificate.
+    private static bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection trust)
+        => trust.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
+
+    private static string? OutOfTime(X509Certificate2[] certificates, DateTime now)
+    {
+        for (int i = 0; i < certificates.Length; i++)
+        {
+            X509Certificate2 certificate = certificates[i];
+            string of = i == 0 ? "" : "is signed by a CA that ";
+            if (certificate.NotAfter.ToUniversalTime() < now)
+            {
+                return $"{of}expired on {Utc(certificate.NotAfter)}";
+            }
+
+            if (certificate.NotBefore.ToUniversalTime() > now)
+            {
+                return $"{(i == 0 ? "is" : of + "is")} not valid before {Utc(certificate.NotBefore)}";
+            }
+        }
+
+        return null;
+    }
+
+    private static string ValidFor(X509Certificate2 certificate)
+    {
+        var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(san => san.EnumerateDnsNames().Concat(san.EnumerateIPAddresses().Select((IPAddress ip) => ip.ToString())))
+            .ToList();
+        return names.Count == 0 ? "it names no host" : "valid for " + string.Join(", ", names);
+    }
+
+    private static string Utc(DateTime time) =>
+        time.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+}

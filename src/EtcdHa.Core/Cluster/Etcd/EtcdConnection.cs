@@ -1,0 +1,268 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.RegularExpressions;
+using Etcdserverpb;
+using Grpc.Net.Client;
+
+namespace EtcdHa.Core.Cluster.Etcd;
+
+/// <summary>One HTTP/2 connection to a member. TCP and TLS are set up here: a failure is known exactly, and SSH may carry it.</summary>
+internal sealed partial class EtcdConnection : IDisposable
+{
+    // Answers here are small; the limit keeps a peer that is not etcd from filling memory.
+    private const int MaxAnswerBytes = 1024 * 1024;
+
+    private readonly SslStream _stream;
+    private readonly GrpcChannel _channel;
+    private int _handedOut;
+
+    private EtcdConnection(EtcdEndpoint endpoint, SslStream stream)
+    {
+        _stream = stream;
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            ActivityHeadersPropagator = null,
+            ConnectCallback = (_, _) => HandOut(),
+        };
+        _channel = GrpcChannel.ForAddress(endpoint.ClientUrl, new GrpcChannelOptions
+        {
+            HttpHandler = handler,
+            DisposeHttpClient = true,
+            MaxReceiveMessageSize = MaxAnswerBytes,
+            ThrowOperationCanceledOnCancellation = true,
+        });
+        Auth = new Auth.AuthClient(_channel);
+        Kv = new KV.KVClient(_channel);
+        Maintenance = new Maintenance.MaintenanceClient(_channel);
+        Cluster = new Etcdserverpb.Cluster.ClusterClient(_channel);
+        Lease = new Lease.LeaseClient(_channel);
+    }
+
+    public Auth.AuthClient Auth { get; }
+    public KV.KVClient Kv { get; }
+    public Maintenance.MaintenanceClient Maintenance { get; }
+    public Etcdserverpb.Cluster.ClusterClient Cluster { get; }
+    public Lease.LeaseClient Lease { get; }
+
+    /// <summary>End of validity of the certificate the member served.</summary>
+    public DateTimeOffset? CertificateNotAfter => (_stream.RemoteCertificate as X509Certificate2)?.NotAfter.ToUniversalTime();
+
+    /// <exception cref="EtcdConnectionException">It could not; also when <paramref name="cancellation"/> fired meanwhile.</exception>
+    public static async Task<EtcdConnection> OpenAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+    {
+        SslStream stream = await SecureAsync(endpoint, credentials, [SslApplicationProtocol.Http2], cancellation);
+        if (stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2)
+        {
+            return new EtcdConnection(endpoint, stream);
+        }
+
+        await stream.DisposeAsync();
+        throw new EtcdConnectionException("server does not offer HTTP/2, so it is not an etcd client port");
+    }
+
+    /// <summary>
+    /// Explains why a connection broke after its handshake. In TLS 1.3 a server judges the client certificate after the client believes the
+    /// handshake done, and its alert is often lost to the reset that follows the client's first request. A second connection that only
+    /// listens hears it.
+    /// </summary>
+    /// <returns>The refusal in plain words; null when the server did not refuse.</returns>
+    public static async Task<string?> FindRefusalAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+    {
+        try
+        {
+            SslStream stream = await SecureAsync(endpoint, credentials, [SslApplicationProtocol.Http2], cancellation);
+            await using (stream)
+            {
+                int read = await stream.ReadAsync(new byte[1], cancellation);
+                return read == 0 ? ConnectionFault.Refused(null, credentials, DateTimeOffset.UtcNow) : null;
+            }
+        }
+        catch (EtcdConnectionException error)
+        {
+            return error.InnerException is OperationCanceledException ? null : error.Message;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+        catch (IOException error)
+        {
+            return ConnectionFault.Refused(ConnectionFault.Alert(error), credentials, DateTimeOffset.UtcNow);
+        }
+    }
+
+    public void Dispose()
+    {
+        _channel.Dispose();
+        _stream.Dispose();
+    }
+
+    /// <summary>
+    /// Whether a listener takes a client, be it the client port or the peer port: it is asked for its version. Only an answer proves it, as
+    /// in TLS 1.3 the handshake seems done to a client that is refused then.
+    /// </summary>
+    /// <returns>False: it broke the connection off.</returns>
+    /// <exception cref="EtcdConnectionException">It was not reached, not in time, or is not trusted itself.</exception>
+    public static async Task<bool> IsAcceptedAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+    {
+        try
+        {
+            SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
+            await using (stream)
+            {
+                await stream.WriteAsync(Request("/version"), cancellation);
+                return await stream.ReadAsync(new byte[1], cancellation) > 0;
+            }
+        }
+        catch (EtcdConnectionException error) when (ConnectionFault.Alert(error.InnerException) is not null)
+        {
+            // TLS 1.2.
+            return false;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+        catch (OperationCanceledException error)
+        {
+            throw new EtcdConnectionException($"{ConnectionFault.TooLate} (version)", error);
+        }
+    }
+
+    /// <summary>The version that the cluster works as, that of its oldest member: <c>3.5.0</c>. gRPC does not tell it.</summary>
+    /// <returns>Null: it was not told.</returns>
+    /// <exception cref="EtcdConnectionException">The member was not reached, not in time, or is not trusted.</exception>
+    public static Task<string?> ClusterVersionAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+        => GetAsync(endpoint, credentials, "/version", ClusterVersion(), cancellation);
+
+    /// <summary>The arguments that the member was started with, from Go's expvar page; empty when the member does not report
+    /// them.</summary>
+    /// <exception cref="EtcdConnectionException">The member was not reached, not in time, or is not trusted.</exception>
+    public static async Task<IReadOnlyList<string>> ArgumentsAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+        => (await GetAsync(endpoint, credentials, "/debug/vars", CommandLine(), cancellation))?.Split("\",\"") ?? [];
+
+    private static async Task<string?> GetAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex wanted, CancellationToken cancellation)
+    {
+        SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
+        using var reader = new StreamReader(stream);
+        try
+        {
+            await stream.WriteAsync(Request(path), cancellation);
+            Match match = wanted.Match(await reader.ReadToEndAsync(cancellation));
+            return match.Success ? match.Groups[1].Value : null;
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    // HTTP/1.0, so that a long answer does not come in chunks.
+    private static byte[] Request(string path) => Encoding.ASCII.GetBytes($"GET {path} HTTP/1.0\r\nHost: etcd\r\n\r\n");
+
+    [GeneratedRegex("\"etcdcluster\":\"([0-9.]+)\"", RegexOptions.CultureInvariant)]
+    private static partial Regex ClusterVersion();
+
+    [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
+    private static partial Regex CommandLine();
+
+    private static async Task<SslStream> SecureAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, CancellationToken cancellation)
+    {
+        var stream = new SslStream(await DialAsync(endpoint, cancellation));
+        string? fault = null;
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = endpoint.Host,
+            ApplicationProtocols = protocols,
+            ClientCertificateContext = credentials.ClientCertificate,
+            CertificateChainPolicy = CertificateFault.Policy(credentials.Trust, CertificateFault.ServerAuthentication),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+            {
+                fault = CertificateFault.OfServer(certificate as X509Certificate2, chain, endpoint.Host, DateTimeOffset.UtcNow);
+                return fault is null;
+            },
+            // A resumed session would not show today's certificates.
+            AllowTlsResume = false,
+        };
+        try
+        {
+            await stream.AuthenticateAsClientAsync(options, cancellation);
+            return stream;
+        }
+        catch (Exception error) when (error is IOException or AuthenticationException or OperationCanceledException)
+        {
+            await stream.DisposeAsync();
+            throw new EtcdConnectionException(
+                fault ?? ConnectionFault.OfHandshake(error, credentials, DateTimeOffset.UtcNow), error);
+        }
+    }
+
+    /// <exception cref="EtcdConnectionException">Nobody answers there.</exception>
+    internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
+    {
+        (string host, int port) = (endpoint.Host, endpoint.ClientUrl.Port);
+        try
+        {
+            return await (endpoint.Dial ?? ConnectAsync)(host, port, cancellation);
+        }
+        catch (Exception error) when (error is SocketException or EtcdHaException or OperationCanceledException)
+        {
+            throw new EtcdConnectionException(ConnectionFault.OfDial(error, host, port), error);
+        }
+    }
+
+    private static async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellation)
+    {
+        IPAddress[] addresses = await ResolveAsync(host, cancellation);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(addresses, port, cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
+    {
+        if (IPAddress.TryParse(host, out IPAddress? address))
+        {
+            return [address];
+        }
+
+        try
+        {
+            // On Linux .NET's own asynchronous look-up blocks the pool, and with a dead resolver all who need it.
+            return await Task.Factory.StartNew(
+                () => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .WaitAsync(cancellation);
+        }
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
+        {
+            throw new EtcdConnectionException(ConnectionFault.OfLookup(error, host), error);
+        }
+    }
+
+    /// <summary>Gives the HTTP stack the one connection; when it is lost there is no second one.</summary>
+    private ValueTask<Stream> HandOut() => Interlocked.Exchange(ref _handedOut, 1) == 0
+        ? ValueTask.FromResult<Stream>(_stream)
+        : ValueTask.FromException<Stream>(new IOException("connection lost"));
+}

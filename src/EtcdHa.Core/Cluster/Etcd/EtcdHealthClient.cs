@@ -1,0 +1,297 @@
+using System.Diagnostics;
+using System.Globalization;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace EtcdHa.Core.Cluster.Etcd;
+
+/// <summary>The health of members over gRPC with mutual TLS. It keeps nothing between calls and may be used from several threads.</summary>
+/// <param name="clock">Runs the command timeout; null: the system clock.</param>
+internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
+{
+    /// <summary>etcdctl's <c>--command-timeout</c>: 5 s.</summary>
+    public static readonly TimeSpan DefaultCommandTimeout = TimeSpan.FromSeconds(5);
+
+    private const string NoLeader = "etcdserver: no leader";
+    private const string NotForLearners = "etcdserver: rpc not supported for learner";
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SnapshotSilence = TimeSpan.FromSeconds(30);
+
+    public async Task<EtcdEndpointHealth> CheckAsync(
+        EtcdEndpoint endpoint,
+        EtcdClientCredentials credentials,
+        TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
+        using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        long start = Stopwatch.GetTimestamp();
+        EtcdEndpointHealth row = new() { Endpoint = endpoint.ToString(), Healthy = false, Took = TimeSpan.Zero };
+        try
+        {
+            using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
+            row = row with { CertificateNotAfter = connection.CertificateNotAfter };
+            Task<ReadOutcome> read = ReadAsync(connection, start, limit.Token);
+            StatusResponse? status = await LatestStatusAsync(connection, read, start, timeout, limit.Token);
+            ReadOutcome outcome = await read;
+            cancellationToken.ThrowIfCancellationRequested();
+
+            row = EtcdStatus.AddTo(
+                row with
+                {
+                    Took = outcome.Took,
+                    HasQuorum = outcome is { Error: null, IsLearners: false } ? true : status is null ? null : false,
+                },
+                status);
+            if (outcome.Error is null)
+            {
+                return !outcome.IsLearners ? await WithAlarmsAsync(row, connection, limit.Token, cancellationToken)
+                    : row.LeaderId is null ? row with { Error = NoLeader }
+                    : row with { Healthy = true };
+            }
+
+            string? error = outcome.ConnectionBroke
+                ? await RefusalAsync(endpoint, credentials, limit.Token)
+                : outcome.TimedOut && status is { Leader: 0 } ? $"{outcome.Error} ({NoLeader})" : null;
+            cancellationToken.ThrowIfCancellationRequested();
+            return row with { Error = error ?? outcome.Error };
+        }
+        catch (EtcdConnectionException error)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return row with { Took = Stopwatch.GetElapsedTime(start), Error = error.Message };
+        }
+    }
+
+    public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
+        => CallAsync(endpoint, credentials, commandTimeout, "EtcdMemberListFailed", "member list", ListAsync, cancellationToken);
+
+    public Task MoveLeaderAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
+        => CallAsync(
+            endpoint, credentials, commandTimeout, "EtcdLeaderNotMoved", "move leader",
+            async (connection, limit) => await connection.Maintenance.MoveLeaderAsync(
+                new MoveLeaderRequest { TargetID = ulong.Parse(targetId, NumberStyles.HexNumber, CultureInfo.InvariantCulture) },
+                cancellationToken: limit),
+            cancellationToken);
+
+    public Task ChangeMembersAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
+        => CallAsync(
+            endpoint, credentials, commandTimeout, "EtcdMembersNotChanged", change.ToString(),
+            async (connection, limit) =>
+            {
+                await change.SendAsync(connection.Cluster, limit);
+                return true;
+            },
+            cancellationToken);
+
+    public Task<EtcdDataHash> HashAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
+        => CallAsync(
+            endpoint, credentials, commandTimeout, "EtcdHashFailed", "hash",
+            async (connection, limit) =>
+            {
+                HashKVResponse answer = await connection.Maintenance.HashKVAsync(
+                    new HashKVRequest { Revision = revision }, cancellationToken: limit);
+                return new EtcdDataHash(answer.Hash, answer.CompactRevision, answer.Header.Revision);
+            },
+            cancellationToken);
+
+    public Task SaveSnapshotAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null,
+        CancellationToken cancellationToken = default)
+        => CallAsync(
+            endpoint, credentials, TimeSpan.FromDays(1), "EtcdSnapshotFailed", "snapshot",
+            async (connection, limit) =>
+            {
+                using var silence = CancellationTokenSource.CreateLinkedTokenSource(limit);
+                silence.CancelAfter(SnapshotSilence);
+                using AsyncServerStreamingCall<SnapshotResponse> snapshot = connection.Maintenance.Snapshot(
+                    new SnapshotRequest(), cancellationToken: silence.Token);
+                long came = 0;
+                while (await snapshot.ResponseStream.MoveNext(silence.Token))
+                {
+                    silence.CancelAfter(SnapshotSilence);
+                    SnapshotResponse part = snapshot.ResponseStream.Current;
+                    await destination.WriteAsync(part.Blob.Memory, limit);
+                    came += part.Blob.Length;
+                    progress?.Invoke(came, came + (long)part.RemainingBytes);
+                }
+
+                return came;
+            },
+            cancellationToken);
+
+    public Task<T> CallAsync<T>(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
+        => CallAsync(endpoint, credentials, call.Time, call.ErrorId, call.What, call.AskAsync, cancellationToken);
+
+    private static async Task<IReadOnlyList<EtcdClusterMember>> ListAsync(EtcdConnection connection, CancellationToken cancellation)
+    {
+        MemberListResponse answer = await connection.Cluster.MemberListAsync(
+            new MemberListRequest { Linearizable = false }, cancellationToken: cancellation);
+        return [.. answer.Members.Select(member => new EtcdClusterMember(
+            EtcdIds.Hex(member.ID), RemoteText.Clean(member.Name), [.. member.PeerURLs], [.. member.ClientURLs], member.IsLearner))];
+    }
+
+    private async Task<T> CallAsync<T>(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, string errorId, string what,
+        Func<EtcdConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
+        using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        string reason;
+        Exception cause;
+        try
+        {
+            using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
+            return await ask(connection, limit.Token);
+        }
+        catch (EtcdConnectionException error)
+        {
+            (reason, cause) = (error.Message, error);
+        }
+        catch (OperationCanceledException error)
+        {
+            (reason, cause) = ($"{ConnectionFault.TooLate} ({what})", error);
+        }
+        catch (RpcException error)
+        {
+            string? refusal = IsTransport(error) ? await RefusalAsync(endpoint, credentials, limit.Token) : null;
+            (reason, cause) = (refusal ?? Text(error), error);
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        throw new EtcdClusterException(cause, errorId, endpoint, reason) { Subject = endpoint.ToString() };
+    }
+
+    private CancellationTokenSource Deadline(TimeSpan timeout, CancellationToken cancellation)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(1));
+        cancellation.ThrowIfCancellationRequested();
+        return new CancellationTokenSource(timeout, clock ?? TimeProvider.System);
+    }
+
+    /// <summary>The linearizable read, of a count only: somebody's key "health" stays where it is. An election is waited for. A learner
+    /// reads what it has.</summary>
+    private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
+    {
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8("health"), CountOnly = true };
+        while (true)
+        {
+            try
+            {
+                try
+                {
+                    await connection.Kv.RangeAsync(request, cancellationToken: cancellation);
+                    return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
+                }
+                catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
+                {
+                    // To refuse, the member had to agree with the others on who may do what.
+                    return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
+                }
+                catch (RpcException error) when (!request.Serializable && error.Status.Detail == NotForLearners)
+                {
+                    request.Serializable = true;
+                }
+                catch (RpcException error) when (IsElection(error))
+                {
+                    await Task.Delay(RetryPause, cancellation);
+                }
+            }
+            catch (OperationCanceledException)
+            {
+                return new ReadOutcome(Stopwatch.GetElapsedTime(start), ConnectionFault.TooLate, TimedOut: true);
+            }
+            catch (RpcException error)
+            {
+                return new ReadOutcome(Stopwatch.GetElapsedTime(start), Text(error), ConnectionBroke: IsTransport(error));
+            }
+        }
+    }
+
+    /// <summary>The status, asked again while the read still waits: a leader without followers notices an election timeout late.</summary>
+    private static async Task<StatusResponse?> LatestStatusAsync(
+        EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
+    {
+        StatusResponse? first = await StatusAsync(connection, cancellation);
+        TimeSpan late = (timeout * 0.8) - Stopwatch.GetElapsedTime(start);
+        if (late > TimeSpan.Zero)
+        {
+            await read.WaitAsync(late, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return read.IsCompleted ? first : await StatusAsync(connection, cancellation) ?? first;
+    }
+
+    private static async Task<StatusResponse?> StatusAsync(EtcdConnection connection, CancellationToken cancellation)
+    {
+        try
+        {
+            return await connection.Maintenance.StatusAsync(new StatusRequest(), cancellationToken: cancellation);
+        }
+        catch (Exception error) when (error is RpcException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    // A server that has no alarms to ask for raises none.
+    private static async Task<EtcdEndpointHealth> WithAlarmsAsync(
+        EtcdEndpointHealth row, EtcdConnection connection, CancellationToken limit, CancellationToken cancellation)
+    {
+        try
+        {
+            AlarmResponse answer = await connection.Maintenance.AlarmAsync(
+                new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, cancellationToken: limit);
+            string[] alarms = [.. answer.Alarms.Select(alarm => EtcdHealthText.Alarm((int)alarm.Alarm))];
+            return alarms.Length == 0
+                ? row with { Healthy = true }
+                : row with { Alarms = alarms, Error = EtcdHealthText.ActiveAlarms + string.Join(' ', alarms) };
+        }
+        catch (RpcException error) when (error.StatusCode == StatusCode.Unimplemented)
+        {
+            return row with { Healthy = true };
+        }
+        catch (Exception error) when (error is RpcException or OperationCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return row with { Error = "Unable to fetch the alarm list" };
+        }
+    }
+
+    private static async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
+        patience.CancelAfter(RefusalPatience);
+        return await EtcdConnection.FindRefusalAsync(endpoint, credentials, patience.Token);
+    }
+
+    // An error of the server has no exception behind it.
+    private static bool IsTransport(RpcException error) => error.Status.DebugException is not null;
+
+    private static bool IsElection(RpcException error) => error.StatusCode == StatusCode.Unavailable
+        && error.Status.Detail is "etcdserver: leader changed" or NoLeader;
+
+    private static string Text(RpcException error) => RemoteText.Clean(
+        (IsTransport(error) ? "connection lost: " + error.Status.DebugException!.GetBaseException().Message : error.Status.Detail)
+        .ReplaceLineEndings(" "));
+
+    private readonly record struct ReadOutcome(
+        TimeSpan Took, string? Error, bool TimedOut = false, bool ConnectionBroke = false, bool IsLearners = false);
+}

@@ -1,0 +1,278 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Security.Cryptography.X509Certificates;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Cluster.Etcd;
+
+/// <summary>What members are asked with.</summary>
+/// <param name="Time">Allowed for an answer, logging in over SSH included.</param>
+internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Time);
+
+/// <summary>Asks members: from the workstation, through each host's SSH connection, or all from one other host.</summary>
+/// <param name="through">A pool of SSH connections to reach the client port through: one login a host. Null: directly.</param>
+/// <param name="from">The host every member is dialled from; null: each member's own.</param>
+/// <param name="directFirst">True: SSH is only the way where a member does not answer directly.</param>
+internal sealed class HealthProbe(
+    IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
+{
+    // A port that a firewall drops packets to must not take the time of the other way.
+    public static readonly TimeSpan DirectTime = TimeSpan.FromSeconds(3);
+
+    // It reads every key: etcd advises 8 GiB of them at most.
+    private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(5);
+
+    private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
+
+    /// <summary>The health of one member. A host that cannot be reached is a row that says so, not an exception.</summary>
+    public async Task<EtcdEndpointHealth> CheckAsync(
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
+    {
+        EtcdEndpointHealth row = await AskAsync(topology, member, new Uri(member.ClientUrl(topology)), access, cancellationToken);
+        return row with { Topology = topology, Member = member };
+    }
+
+    /// <summary>The health of every member, in the topology's order, with what the cluster IDs say as warnings.</summary>
+    public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAllAsync(
+        EtcdTopology topology, EtcdAccess access, CancellationToken cancellationToken)
+    {
+        EtcdEndpointHealth[] rows = await Task.WhenAll(
+            topology.Members.Select(member => CheckAsync(topology, member, access, cancellationToken)));
+        return [.. FoundingIds.Explain(topology, [.. EtcdStatus.Compare(rows)])];
+    }
+
+    /// <summary>The health of a member that the topology does not have, if need be asked from the hosts of those it has. Its URL may lead
+    /// to another member, such as https://127.0.0.1:2379 there.</summary>
+    public async Task<EtcdEndpointHealth> CheckAsync(
+        EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
+    {
+        EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "it names no https URL for clients");
+        foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
+        {
+            // All at once, as one that hangs takes all of its time. The first that finds it is enough; the others end by themselves.
+            IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
+            List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => AskAsync(topology, host, url, access, cancellationToken))];
+            while (answers.Count > 0)
+            {
+                Task<EtcdEndpointHealth> answer = await Task.WhenAny(answers);
+                answers.Remove(answer);
+                last = await answer;
+                if (last.MemberId == listed.Id)
+                {
+                    return last;
+                }
+
+                last = last.MemberId is { } other ? Failed(last.Endpoint, $"another member answers there, {other}") : last;
+            }
+        }
+
+        return last;
+    }
+
+    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>.</exception>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
+        => CallAsync(
+            topology,
+            member,
+            endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Time, cancellationToken),
+            cancellationToken);
+
+    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task MoveLeaderAsync(
+        EtcdTopology topology, EtcdMember leader, string targetId, EtcdAccess access, CancellationToken cancellationToken)
+        => CallAsync(
+            topology,
+            leader,
+            async endpoint =>
+            {
+                await client.MoveLeaderAsync(endpoint, access.Credentials, targetId, access.Time, cancellationToken);
+                return true;
+            },
+            cancellationToken);
+
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>.</exception>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task ChangeMembersAsync(
+        EtcdTopology topology, EtcdMember speaker, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
+        => CallAsync(
+            topology,
+            speaker,
+            async endpoint =>
+            {
+                await client.ChangeMembersAsync(endpoint, access.Credentials, change, access.Time, cancellationToken);
+                return true;
+            },
+            cancellationToken);
+
+    /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>.</exception>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task<EtcdDataHash> HashAsync(
+        EtcdTopology topology, EtcdMember member, long revision, EtcdAccess access, CancellationToken cancellationToken)
+        => CallAsync(
+            topology,
+            member,
+            endpoint => client.HashAsync(endpoint, access.Credentials, revision, HashTime, cancellationToken),
+            cancellationToken);
+
+    /// <summary>The version that the cluster works as; null when the member does not tell it.</summary>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task<string?> ClusterVersionAsync(
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
+        => CallAsync(
+            topology,
+            member,
+            async endpoint =>
+            {
+                using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                limit.CancelAfter(access.Time);
+                try
+                {
+                    return await EtcdConnection.ClusterVersionAsync(endpoint, access.Credentials, limit.Token);
+                }
+                catch (EtcdConnectionException)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    return null;
+                }
+            },
+            cancellationToken);
+
+    /// <summary>End of validity of what a member shows its peers; null when it shows nothing until <paramref name="patience"/>
+    /// ends.</summary>
+    public async Task<DateTimeOffset?> PeerCertificateNotAfterAsync(
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+    {
+        try
+        {
+            string pem = await CallAsync(
+                topology,
+                member,
+                endpoint => ServedCertificate.ReadAsync(
+                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, patience),
+                patience);
+            using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
+            return certificate.NotAfter.ToUniversalTime();
+        }
+        catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The arguments that a member was started with; empty when it does not report them in time.</summary>
+    public async Task<IReadOnlyList<string>> ArgumentsAsync(
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+    {
+        try
+        {
+            return await CallAsync(
+                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, patience), patience);
+        }
+        catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
+    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>.</exception>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task SaveSnapshotAsync(
+        EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, EtcdAccess access,
+        CancellationToken cancellationToken)
+        => CallAsync(
+            topology,
+            member,
+            async endpoint =>
+            {
+                await client.SaveSnapshotAsync(endpoint, access.Credentials, destination, progress, cancellationToken);
+                return true;
+            },
+            cancellationToken);
+
+    /// <exception cref="EtcdClusterException">The call's own error.</exception>
+    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    public Task<T> CallAsync<T>(
+        EtcdTopology topology, EtcdMember member, EtcdCall<T> call, EtcdAccess access, CancellationToken cancellationToken)
+        => CallAsync(
+            topology, member, endpoint => client.CallAsync(endpoint, access.Credentials, call, cancellationToken), cancellationToken);
+
+    private async Task<T> CallAsync<T>(
+        EtcdTopology topology, EtcdMember member, Func<EtcdEndpoint, Task<T>> call, CancellationToken cancellationToken)
+    {
+        var url = new Uri(member.ClientUrl(topology));
+        if (through is null || (directFirst && !_closedToUs.ContainsKey(member.Name)))
+        {
+            return await call(new EtcdEndpoint(url));
+        }
+
+        await using ISshTransport host = await through.ConnectAsync(Target(topology, member), cancellationToken);
+        return await call(new EtcdEndpoint(url, host.ConnectAsync));
+    }
+
+    private async Task<EtcdEndpointHealth> AskAsync(
+        EtcdTopology topology, EtcdMember host, Uri url, EtcdAccess access, CancellationToken cancellationToken)
+    {
+        EtcdEndpointHealth? direct = null;
+        if (through is null || (directFirst && !_closedToUs.ContainsKey(host.Name)))
+        {
+            TimeSpan time = through is null || access.Time < DirectTime ? access.Time : DirectTime;
+            direct = await client.CheckAsync(new EtcdEndpoint(url), access.Credentials, time, cancellationToken);
+            if (through is null || direct.MemberId is not null)
+            {
+                return direct;
+            }
+        }
+
+        EtcdEndpointHealth other = await AskThroughAsync(topology, host, url, access, cancellationToken);
+        if (direct is not null && other.MemberId is not null)
+        {
+            _closedToUs[host.Name] = true;
+        }
+
+        return other.MemberId is null && direct is not null ? direct : other;
+    }
+
+    private async Task<EtcdEndpointHealth> AskThroughAsync(
+        EtcdTopology topology, EtcdMember member, Uri url, EtcdAccess access, CancellationToken cancellationToken)
+    {
+        long start = Stopwatch.GetTimestamp();
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(access.Time);
+        string? host = null;
+        string error;
+        try
+        {
+            ResolvedSshTarget target = Target(topology, member);
+            host = target.ToString();
+            await using ISshTransport connection = await through!.ConnectAsync(target, limit.Token);
+            TimeSpan left = access.Time - Stopwatch.GetElapsedTime(start);
+            EtcdEndpoint endpoint = new(url, connection.ConnectAsync);
+            EtcdEndpointHealth row = left > TimeSpan.Zero
+                ? await client.CheckAsync(endpoint, access.Credentials, left, cancellationToken)
+                : throw new OperationCanceledException();
+            return row with { From = host };
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            error = $"{ConnectionFault.TooLate} (SSH connection to {host})";
+        }
+        catch (EtcdSshException e)
+        {
+            error = e.Message;
+        }
+
+        return Failed(url.GetLeftPart(UriPartial.Authority), error) with { Took = Stopwatch.GetElapsedTime(start), From = host };
+    }
+
+    private static EtcdEndpointHealth Failed(string endpoint, string error)
+        => new() { Endpoint = endpoint, Healthy = false, Took = default, Error = error };
+
+    private ResolvedSshTarget Target(EtcdTopology topology, EtcdMember member)
+        => from is null ? targets.Resolve(member, topology) : targets.Resolve(from, topology);
+}

@@ -1,0 +1,184 @@
+using EtcdHa.Core.Cluster.Etcd;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>Whether members hold the same data: their hashes of one revision. They say something only where all have compacted as
+/// far.</summary>
+internal static class DataComparison
+{
+    private const int Tries = 5;
+
+    /// <returns>One row a member of the running cluster.</returns>
+    public static async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
+        IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    {
+        EtcdDataComparison[] rows = [];
+        for (int i = 0; i < Tries; i++)
+        {
+            EtcdDataComparison[] newest = await AskAsync(health, view, 0, cancellationToken);
+            rows = await AskAsync(health, view, newest.Min(r => r.Revision) ?? 0, cancellationToken);
+            if (rows.Where(r => r.Hash is not null).DistinctBy(r => r.CompactRevision).Count() <= 1)
+            {
+                return await WithRevisionsAsync(health, view, Judge(rows), newest, cancellationToken);
+            }
+        }
+
+        return [.. rows.Select(r => r.Hash is null ? r : r with { Reason = "the members had compacted to other revisions each time" })];
+    }
+
+    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>; <c>EtcdDataNotCompared</c>: it could not be told.</exception>
+    public static async Task RequireSameAsync(IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    {
+        EtcdDataComparison[] others =
+            [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Same)];
+        if (others.Length > 0)
+        {
+            string errorId = others.All(r => r.State == EtcdDataState.Unknown) ? "EtcdDataNotCompared" : "EtcdDataDiffers";
+            string found = string.Join("; ", others.Select(r => $"{r.Name}: {r.Finding}"));
+            throw new EtcdClusterException(errorId, view.Quorum.Topology, found) { Subject = view.Quorum.Topology };
+        }
+    }
+
+    /// <summary>As <see cref="RequireSameAsync"/>, but what could not be told is only warned of.</summary>
+    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
+    public static async Task CheckAsync(IClusterHealth health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RequireSameAsync(health, view, cancellationToken);
+        }
+        catch (EtcdClusterException e) when (e.ErrorId == "EtcdDataNotCompared")
+        {
+            warn($"{e.Message} Compare it with Compare-EtcdData.");
+        }
+    }
+
+    /// <summary>As <see cref="CheckAsync"/>, where all members run one version: those of different ones do not hash alike.</summary>
+    public static Task CheckOfOneVersionAsync(
+        IClusterHealth health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+        => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1
+            ? CheckAsync(health, view, warn, cancellationToken)
+            : Task.CompletedTask;
+
+    /// <summary>Compares members that have just started on their own data with the others. Members that are not healthy are skipped, and
+    /// so is a cluster with several versions of etcd, because those compute different hashes.</summary>
+    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
+    public static async Task CheckStartedAsync(
+        IClusterHealth health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        EtcdQuorumMember[] healthy = [.. view.Quorum.Members.Where(ClusterView.Works)];
+        if (healthy.Length < 2 || healthy.DistinctBy(m => m.Health?.Version).Count() > 1)
+        {
+            return;
+        }
+
+        IEnumerable<EtcdDataComparison> rows = (await CompareAsync(health, view, cancellationToken))
+            .Where(row => healthy.Any(m => m.Name == row.Name) && started.Any(m => m.Name == row.Member?.Name));
+        foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Same))
+        {
+            warn(row.State == EtcdDataState.Unknown
+                ? $"{row.Name}: the data could not be compared with the other members' ({row.Reason}). Run Compare-EtcdData."
+                : throw new EtcdClusterException("EtcdDataDiffers", view.Quorum.Topology, $"{row.Name}: {row.Finding}")
+                {
+                    Subject = view.Quorum.Topology,
+                });
+        }
+    }
+
+    /// <summary>The disturbance with what <see cref="QuorumRule"/> must know of the data: for a removal under the alarm CORRUPT, whose
+    /// is odd.</summary>
+    public static async Task<Disturbance> WithOddOnesAsync(
+        Disturbance disturbance, IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    {
+        if (!view.IsCorrupt || disturbance is not { Step: EtcdQuorumStep.Remove, OddOnes: null })
+        {
+            return disturbance;
+        }
+
+        // Where all have answered and no data is that of most, only the operator can choose.
+        IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
+        bool isTie = rows.All(r => r.State == EtcdDataState.Undecided);
+        return disturbance with { OddOnes = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
+    }
+
+    // Equal hashes at the lowest revision prove nothing if a member never gets the later ones, as in an empty cluster with the same ID.
+    // After a linearizable read a member has every revision that any member had before the read.
+    private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
+        IClusterHealth health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
+        CancellationToken cancellationToken)
+    {
+        long? highest = newest.Max(r => r.Revision);
+        if (!newest.Any(r => r.Revision < highest))
+        {
+            return rows;
+        }
+
+        IReadOnlyList<EtcdEndpointHealth> reads = await health.CheckAsync(view.Quorum.Topology, cancellationToken);
+        string[] behind =
+        [
+            .. (await AskAsync(health, view, 0, cancellationToken))
+                .Where(r => r.Revision < highest && reads.Any(read => read.Member == r.Member && read.HasQuorum == true))
+                .Select(r => r.Name),
+        ];
+
+        // A majority that lacks revisions is not trusted: the member that has them may hold the only good copy.
+        bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
+        return behind.Length == 0 ? rows
+            : [.. rows.Select(r => r.Hash is null ? r
+                : !isMinority ? r with { State = EtcdDataState.Undecided }
+                : behind.Contains(r.Name) ? r with { State = EtcdDataState.Differs }
+                : r)];
+    }
+
+    // Most of all members: one that did not answer may be on either side.
+    private static EtcdDataComparison[] Judge(EtcdDataComparison[] rows)
+    {
+        uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];
+        uint? right = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
+        return
+        [
+            .. rows.Select(r => r with
+            {
+                State = r.Hash is null ? EtcdDataState.Unknown
+                    : right is null ? EtcdDataState.Undecided
+                    : r.Hash == right ? EtcdDataState.Same
+                    : EtcdDataState.Differs,
+            }),
+        ];
+    }
+
+    private static Task<EtcdDataComparison[]> AskAsync(
+        IClusterHealth health, ClusterView view, long revision, CancellationToken cancellationToken)
+        => Task.WhenAll(view.Quorum.Members.Select(async member =>
+        {
+            EtcdDataComparison row = new()
+            {
+                Topology = view.Quorum.Topology,
+                Member = member.Member,
+                Name = member.Name,
+                State = EtcdDataState.Unknown,
+                Reason = member.Member is null ? "it is not in the topology" : member.Reason,
+            };
+            if (member.Member is null || !ClusterView.Works(member))
+            {
+                return row;
+            }
+
+            try
+            {
+                EtcdDataHash hash = await health.HashAsync(view.Quorum.Topology, member.Member, revision, cancellationToken);
+                return row with
+                {
+                    Hash = hash.Hash,
+                    Revision = revision == 0 ? hash.Newest : revision,
+                    CompactRevision = hash.CompactRevision,
+                    Reason = "",
+                };
+            }
+            catch (Exception e) when (e is EtcdClusterException or EtcdSshException)
+            {
+                return row with { Reason = e.Message };
+            }
+        }));
+}

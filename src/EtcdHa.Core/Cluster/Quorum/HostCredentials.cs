@@ -1,0 +1,84 @@
+using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>A client's pair of a member's host, for a workstation without its staging folder: the healthcheck client's, else another that
+/// etcd takes for a client's. Kept in memory only.</summary>
+internal static class HostCredentials
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Asks all hosts, as one may be out of reach, and takes that of the first which answers with one; null when none
+    /// does.</summary>
+    public static async Task<EtcdClientCredentials?> FindAsync(
+        ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        // Cancelling a command closes its connection, so the hosts that are connected already are tried one at a time.
+        foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
+        {
+            if (await TryReadAsync(member, cancellationToken) is { } credentials)
+            {
+                return credentials;
+            }
+        }
+
+        using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        List<Task<EtcdClientCredentials?>> asked = [.. topology.Members.Select(m => TryReadAsync(m, found.Token))];
+        while (asked.Count > 0)
+        {
+            Task<EtcdClientCredentials?> answered = await Task.WhenAny(asked);
+            asked.Remove(answered);
+            if (await answered is { } credentials)
+            {
+                await found.CancelAsync();
+                return credentials;
+            }
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        return null;
+
+        async Task<EtcdClientCredentials?> TryReadAsync(EtcdMember member, CancellationToken token)
+        {
+            try
+            {
+                HostSession session = await hosts.OpenAsync(member, token);
+                return await ReadAsync(session, CertificateFile.OfMember(topology.CertificatesDirectory, null), token);
+            }
+            catch (Exception e) when (e is EtcdSshException or EtcdHostException or EtcdSudoException or OperationCanceledException)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Reads it; null where the host has none whole.</summary>
+    /// <param name="files">Where the member's certificates are.</param>
+    public static async Task<EtcdClientCredentials?> ReadAsync(
+        HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken)
+    {
+        IEnumerable<string> pairs = KubeadmCertificates.ClientNames.Select(name => files.First(f => f.Name == name)).Select(
+            f => $"pair {PosixShell.Quote(f.AuthorityPath!)} {PosixShell.Quote(f.Path)} {PosixShell.Quote(f.KeyPath!)}\n");
+        const string Function = """
+            pair() {
+                [ -r "$1" ] && [ -r "$2" ] && [ -r "$3" ] || return 0
+                for file in "$@"; do base64 -w0 "$file" || exit 1; echo; done
+                exit 0
+            }
+
+            """;
+        RemoteOutput answer = await session.RunAsync(
+            "read a client's certificate", Function + string.Concat(pairs) + "exit 1\n", Timeout, cancellationToken, repeatable: true);
+        string[] texts = answer.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return answer.ExitCode == 0 && texts is [var authority, var certificate, var key]
+            ? EtcdClientCredentials.Of(Text(authority), Text(certificate), Convert.FromBase64String(key))
+            : null;
+    }
+
+    private static string Text(string base64) => Encoding.UTF8.GetString(Convert.FromBase64String(base64));
+}

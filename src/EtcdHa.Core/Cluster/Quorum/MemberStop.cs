@@ -1,0 +1,94 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>Stops a member while its host is worked on, and starts it again. Its manifest waits beside the kubelet's folder: that a member
+/// is stopped is known on its host, for whoever asks, and a reboot does not bring it back.</summary>
+internal static class MemberStop
+{
+    private static readonly TimeSpan MoveTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Stops it, once the governor has let it go; one that is stopped stays so.</summary>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>, and those of
+    /// <see cref="NextStartRule"/>.</exception>
+    public static async Task StopAsync(
+        Governor governor, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+    {
+        HostEtcd now = await governor.SeeAsync(member, cancellationToken);
+        if (now is { Manifest: null, Stopped: null })
+        {
+            throw MemberRestart.NotInstalled(session, member);
+        }
+
+        if (now is { Manifest: null, Own.Count: 0 })
+        {
+            return;
+        }
+
+        // Start-EtcdMember would refuse the member afterwards. Stopping is allowed in order to mount a missing file system.
+        if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        await TakeManifestOutAsync(session, topology, member, now, cancellationToken);
+    }
+
+    /// <summary>Moves the manifest to where <see cref="StartAsync"/> finds it, and waits until etcd has exited.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
+    public static async Task TakeManifestOutAsync(
+        HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, CancellationToken cancellationToken)
+    {
+        string stop = (now.Manifest is null ? "" : AsideScript.MakeRoom) + AsideScript.Stop(
+            MemberSteps.ManifestPath, now.Own, topology.DataDirectory, MemberRestart.EndTime, isForGood: true,
+            keptAs: MemberSteps.StoppedManifestPath);
+        await MemberRestart.EndAsync(session, topology, member, "stop etcd", stop, cancellationToken);
+    }
+
+    /// <summary>Puts its manifest back as it was, and waits until it serves: then it has what the others have. Where that was done
+    /// before, it only waits.</summary>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and those of <see cref="Governor.EnterAsync"/>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    public static async Task StartAsync(Governor governor, HostSession session, EtcdMember member, CancellationToken cancellationToken)
+    {
+        HostEtcd before = await governor.SeeAsync(member, cancellationToken);
+        FileStep manifest = MemberSteps.Manifest(before.Stopped ?? before.Manifest ?? throw MemberRestart.NotInstalled(session, member));
+        if (before.Stopped is null)
+        {
+            manifest = manifest with { Effect = StepEffect.None };
+        }
+
+        var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Created, "asked for");
+        Passage passage = await governor.EnterAsync(new Passage(member, before, change), cancellationToken);
+        if (before.Stopped is not null)
+        {
+            string script = $"{AsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, manifest.Path)}\n";
+            (await session.ChangeAsync("start etcd", script, MoveTime, cancellationToken)).ThrowIfFailed();
+        }
+
+        await governor.LeaveAsync(passage, cancellationToken);
+    }
+
+    /// <summary>Waits until members that were started together serve; not where too few run for that.</summary>
+    public static async Task<ClusterView> AwaitAsync(
+        Governor governor, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        long start = clock.GetTimestamp();
+        while (true)
+        {
+            ClusterView view = await governor.LookAsync(members, cancellationToken);
+            if (view.TooFewRun || clock.GetElapsedTime(start) >= limit
+                || members.All(m => view.Find(m) is { } found && ClusterView.Works(found)))
+            {
+                return view;
+            }
+
+            await Task.WhenAll(members.Select(member => governor.BackOff.PollAsync(member, cancellationToken)));
+            await Task.Delay(Pause, clock, cancellationToken);
+        }
+    }
+}

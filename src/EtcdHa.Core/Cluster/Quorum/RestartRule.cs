@@ -1,0 +1,45 @@
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>Whether a member that runs, or has run, would come back with a new manifest as the member that it is. Pure.</summary>
+internal static class RestartRule
+{
+    /// <returns>Why it would not; null when it would.</returns>
+    public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
+        => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
+                ? new("MemberIdentityChanges", hostName, member.Name, string.Join(", ", changes)) { Subject = member }
+            : view is not null && VersionOf(manifest) is { } wanted && (host.Manifest is null || VersionOf(host.Manifest) != wanted)
+                ? OfVersion(hostName, member, wanted, view)
+            : null;
+
+    /// <summary>The etcd that a manifest starts; null when it names no version.</summary>
+    public static Version? VersionOf(string manifest)
+        => ManifestDifference.ImageOf(manifest) is { } image ? EtcdImage.VersionIn(image) : null;
+
+    private static EtcdHostException? OfVersion(string hostName, EtcdMember member, Version wanted, ClusterView view)
+    {
+        EtcdEndpointHealth[] running =
+            [.. view.Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>().Where(h => h.Version is not null)];
+        if (running.Length == 0 || view.Find(member)?.Health?.Version == wanted.ToString())
+        {
+            return null;
+        }
+
+        // What the data is: the version of all members, or that of a downgrade which was enabled. While a member's version is unknown, etcd
+        // stays with the older one.
+        int data = view.DataMinor ?? 0;
+        bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
+        if (wanted.Minor < data && isKnown)
+        {
+            return new("EtcdDowngraded", hostName, $"3.{data}", wanted) { Subject = member };
+        }
+
+        EtcdEndpointHealth oldest = running.MinBy(h => EtcdImage.VersionOf(h.Version!))!;
+        IReadOnlyList<Version> way = EtcdUpgrade.Way(EtcdImage.VersionOf(oldest.Version!) ?? wanted, wanted);
+        return way.Count == 1 ? null
+            : new("EtcdUpgradeSkips", hostName, oldest.Version, wanted, string.Join(", then ", way)) { Subject = member };
+    }
+}

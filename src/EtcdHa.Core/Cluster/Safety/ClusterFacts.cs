@@ -1,0 +1,133 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>How a host is related to the topology's cluster.</summary>
+internal enum HostRole
+{
+    /// <summary>The host has data of the cluster.</summary>
+    Member,
+
+    /// <summary>The host has no readable data.</summary>
+    Empty,
+
+    /// <summary>The host's data has another cluster ID, but nobody else uses the host. For example, it missed a restore.</summary>
+    Leftover,
+
+    /// <summary>The host belongs to another cluster.</summary>
+    Foreign,
+
+    /// <summary>The host's etcd keeps its data in another place than the topology says, so the data was not inspected.</summary>
+    Unknown,
+}
+
+/// <summary>What the staging folder holds.</summary>
+/// <param name="Path">The folder, absolute.</param>
+internal sealed record StagedFacts(string Path)
+{
+    /// <summary>The topology that was last applied from this folder. Without it there is no record of a generated token.</summary>
+    public EtcdTopology? Topology { get; init; }
+
+    /// <summary>True if the folder has the files of an unfinished CA rotation.</summary>
+    public bool IsRotatingCa { get; init; }
+
+    public PlacedCertificate? Authority { get; init; }
+
+    public bool HasCaKey { get; init; }
+
+    /// <summary>The leaf certificates by member name and kubeadm's base name.</summary>
+    public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
+        = new Dictionary<(string, string), PlacedCertificate>();
+}
+
+/// <summary>Everything that the safety rules decide on: the workstation's state, the reachable hosts and etcd's member list.</summary>
+/// <param name="Hosts">The hosts that could be inspected.</param>
+internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
+{
+    /// <summary>The ID of the cluster that has a quorum on these hosts; null if none has.</summary>
+    public string? RunningClusterId { get; init; }
+
+    /// <summary>That cluster's member list; null without a quorum.</summary>
+    public IReadOnlyList<EtcdClusterMember>? MemberList { get; init; }
+
+    /// <summary>True if a member's database shows that the cluster once had a quorum.</summary>
+    public bool HasCommittedData { get; init; }
+
+    /// <summary>Members that the topology does not list, as <c>name at URL</c>, that were found running or with the cluster's data. They
+    /// are searched for only without a member list.</summary>
+    public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
+
+    public int Quorum => (Topology.Members.Count / 2) + 1;
+
+    /// <summary>The ID of the topology's cluster: the recorded one, or else the one that most hosts of this build have data of. Null if
+    /// the cluster has not been started yet.</summary>
+    public string? ClusterId => Topology.ClusterId
+        ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
+
+    /// <summary>False only while the first build has not had a quorum yet.</summary>
+    public bool IsBootstrapped
+        => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
+
+    /// <summary>False if the topology's token was generated and the staging folder that kept it is not here.</summary>
+    public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
+
+    public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
+
+    /// <summary>The hosts that would start without the data of a current member.</summary>
+    public IEnumerable<InspectedHost> WithoutData => Hosts.Where(h => RoleOf(h) switch
+    {
+        HostRole.Member => MemberList?.All(entry => entry.Id != h.MemberId) == true,
+        HostRole role => role is HostRole.Empty or HostRole.Leftover,
+    });
+
+    /// <summary>The command that updates the topology and the staging folder from the hosts.</summary>
+    public string Refresh => RefreshCommand.For(Topology, Staged.Path);
+
+    /// <summary>The entry of the member list at a member's peer URL; null if there is none.</summary>
+    public EtcdClusterMember? EntryAt(EtcdMember member)
+        => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)));
+
+    public HostRole RoleOf(InspectedHost host)
+    {
+        // A restore changes the cluster ID and keeps the certificates. Another cluster never has this member's key pair.
+        const string Peer = KubeadmCertificates.PeerName;
+        string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
+        bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
+        if (host.ClusterId is { } id)
+        {
+            bool isInUse = host.IsInstalled || (peer is not null && ClusterId is not null);
+            return id == ClusterId ? HostRole.Member
+                : isInUse && !hasOwnCertificate && !KnowsMembers(host) ? HostRole.Foreign
+                : HostRole.Leftover;
+        }
+
+        return host.Etcd.Settings is not { } settings ? HostRole.Empty
+            : IsTokenKnown && !HasToken(host) && !hasOwnCertificate && TrustsStagedCa(host) != true ? HostRole.Foreign
+            : NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
+                || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir") ? HostRole.Unknown
+            : HostRole.Empty;
+    }
+
+    /// <summary>Whether the host trusts a CA of the staging folder; null if either has none.</summary>
+    public bool? TrustsStagedCa(InspectedHost host) => Staged.Authority is { } staged ? host.Authority?.Overlaps(staged) : null;
+
+    // Another cluster cannot have peers at the addresses of this cluster's members.
+    private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
+        && TrustsStagedCa(host) == true
+        && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));
+
+    private bool IsOfThisBuild(InspectedHost host) => host.ClusterId is { } id && (IsTokenKnown
+        ? HasToken(host) || FoundingIds.IsFoundedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+        : host.Etcd.Settings?["name"] == host.Member.Name);
+
+    // The token stays in the manifests when members are added or removed, so it also identifies a cluster whose ID cannot be computed.
+    private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
+        && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
+        && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));
+}

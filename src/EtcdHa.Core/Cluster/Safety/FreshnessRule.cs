@@ -1,0 +1,160 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>A stale topology or staging folder never replaces something newer on the hosts.</summary>
+internal static class FreshnessRule
+{
+    /// <summary>Refuses every command if the cluster was restored, which gives it a new ID, and the topology has the old one.</summary>
+    public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
+    {
+        if (UnfinishedRule.IsRestoring(facts) || (request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)))
+        {
+            return null;
+        }
+
+        IGrouping<string?, InspectedHost>? newer = facts.Hosts
+            .Where(h => h is { IsInstalled: true, ClusterId: { } id } && id != facts.ClusterId && facts.TrustsStagedCa(h) == true)
+            .GroupBy(h => h.ClusterId).MaxBy(group => group.Count());
+        return newer is not null && (newer.Count() >= facts.Quorum || !facts.Members.Any())
+            ? Stale(facts, $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "another one"}")
+            : null;
+    }
+
+    /// <summary>Refuses a command if the cluster only looks lost because its members have moved to hosts that the topology does not list.
+    /// A restore would then start a second cluster beside the first.</summary>
+    public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
+    {
+        string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
+        string[] newer = [.. moved, .. facts.UnlistedMembers.Select(member => $"the cluster has {member}, which is not in the topology")];
+        return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
+    }
+
+    /// <summary>Refuses a command that would bring back an old CA, old certificates, old members or an old version of etcd.</summary>
+    public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
+    {
+        string[] newer =
+        [
+            .. Authority(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
+            .. Decisions(facts, request.Operation),
+        ];
+        return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
+    }
+
+    /// <summary>Every difference between etcd's member list and the topology; empty if the list is not known.</summary>
+    public static IEnumerable<string> MemberDifferences(ClusterFacts facts) =>
+    [
+        .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m) ?? Removed(facts, m)).OfType<string>(),
+        .. (facts.MemberList ?? []).Where(entry => facts.Topology.Members.All(m => facts.EntryAt(m) != entry && m.Name != entry.Name))
+            .Select(entry => $"the cluster has member {entry.Id} at {string.Join(", ", entry.PeerUrls)}, which is not in the topology"),
+    ];
+
+    private static EtcdClusterException Stale(ClusterFacts facts, string newer)
+        => new("LocalStateStale", newer, facts.Refresh) { Subject = facts.Topology };
+
+    private static IEnumerable<string> Authority(ClusterFacts facts, ClusterOperation operation)
+    {
+        bool?[] trust = [.. facts.Members.Select(facts.TrustsStagedCa)];
+        return operation is not (Auxiliary or ReplaceFiles or ConfigureKubelet or UninstallCluster)
+            && trust.Contains(false) && !trust.Contains(true)
+            ? ["the hosts trust another CA than the one in the staging folder"]
+            : [];
+    }
+
+    // All hosts count, not only the targets: a repaired member would get an old key, although its own host has no newer one to show.
+    private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
+    {
+        bool issuesNewOnes = operation is RenewCertificates or RotateCa;
+        if (!issuesNewOnes && operation is not (Install or CopyFiles or ReplaceFiles or Upgrade or AddMember or RepairMember
+            or ChangeMember or Restore))
+        {
+            return [];
+        }
+
+        return from host in facts.Hosts
+               where facts.RoleOf(host) != HostRole.Foreign && facts.TrustsStagedCa(host) == true
+               let names = KubeadmCertificates.LeafNames.Where(name => IsNewer(host, name)).ToArray()
+               where names.Length > 0
+               select $"{host.Member} has newer certificates ({string.Join(", ", names)})";
+
+        bool IsNewer(InspectedHost host, string name) => host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
+            && facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
+            && placed.Supersedes(staged, host.Authority!, facts.Topology.CertificateValidity, facts.Now)
+            && (!issuesNewOnes || placed.Document!.KeyAlgorithm != staged.Document!.KeyAlgorithm
+                || CertificateChecks.Surplus(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
+    }
+
+    // A decision that differs from the staged topology is an edit that the operator wants applied. One that equals it was applied
+    // before, so a host that shows something else has been changed since.
+    private static IEnumerable<string> Decisions(ClusterFacts facts, ClusterOperation operation)
+    {
+        EtcdTopology topology = facts.Topology;
+        EtcdTopology? applied = facts.Staged.Topology;
+        if (applied is null || !facts.IsBootstrapped
+            || operation is not (Install or CopyFiles or Upgrade or AddMember or RemoveMember or RepairMember or ChangeMember or Restore
+                or RotateCa))
+        {
+            yield break;
+        }
+
+        if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
+            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Authority: not null, Decisions.HasCaKey: false }))
+        {
+            yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -Force copies it there again)";
+        }
+
+        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.Decisions.Schedule).OfType<EtcdBackupScheduleSettings>()];
+        if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
+            && timers.Length > 0 && !timers.Contains(schedule))
+        {
+            yield return "the hosts have another backup schedule (Register-EtcdBackupSchedule applies the topology's)";
+        }
+    }
+
+    private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch
+    {
+        Auxiliary or Restore => [],
+
+        // These commands compare the peer URLs themselves, because they also finish their own interrupted runs.
+        AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
+            .Where(m => request.Operation is not ChangeMember || !request.IsAimedAt(m)).Select(m => Renamed(facts, m)).OfType<string>(),
+
+        // These commands write nothing that names the members. Only their targets must be where the topology says.
+        Operate or Stop or UninstallCluster or ConfigureKubelet
+            => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
+        _ => MemberDifferences(facts),
+    };
+
+    private static string? Renamed(ClusterFacts facts, EtcdMember member)
+        => facts.EntryAt(member) is { Name.Length: > 0 } entry && entry.Name != member.Name
+            ? $"the member at {member.PeerUrl(facts.Topology)} is named {entry.Name}, not {member}"
+            : null;
+
+    private static string? Moved(ClusterFacts facts, EtcdMember member)
+        => facts.EntryAt(member) is null && facts.MemberList?.FirstOrDefault(e => e.Name == member.Name) is EtcdClusterMember entry
+            ? $"{member} is at {string.Join(", ", entry.PeerUrls)}, not at {member.PeerUrl(facts.Topology)}"
+            : null;
+
+    private static string? Removed(ClusterFacts facts, EtcdMember member)
+        => facts.MemberList is not null && facts.EntryAt(member) is null ? $"{member} is not a member of the cluster any more" : null;
+
+    private static EtcdClusterException? OfVersion(ClusterFacts facts, ClusterOperation operation)
+    {
+        if (operation is not (Install or AddMember or RepairMember or ChangeMember or Restore) || !facts.IsBootstrapped
+            || UnfinishedRule.IsUpgrading(facts) || facts.Members.Max(h => h.Version) is not { } running
+            || EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is not { } desired)
+        {
+            return null;
+        }
+
+        return desired < running ? Stale(facts, $"the members run etcd {running}, and the topology has {desired}")
+            : desired.Minor != running.Minor
+                ? new EtcdClusterException("MinorVersionChange", running, desired, facts.Refresh) { Subject = facts.Topology }
+            : null;
+    }
+}

@@ -1,0 +1,42 @@
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>A command changes a host only if the cluster ID and member ID in the host's data are those of the member that the command is
+/// aimed at.</summary>
+internal static class HostIdentityRule
+{
+    public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
+        => facts.Hosts.Where(h => request.IsAimedAt(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
+            .FirstOrDefault(refusal => refusal is not null);
+
+    /// <summary>The error for a host that belongs to another cluster; null for any other host.</summary>
+    public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
+        ? new EtcdHostException("HostBelongsToOtherCluster", host.HostName, host.Member.Name, Describe(host), facts.Refresh)
+        {
+            Subject = host.Member,
+        }
+        : null;
+
+    private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, InspectedHost host)
+        => facts.RoleOf(host) switch
+        {
+            // These two are the way out. They change the member list, and are not allowed to connect to the foreign host.
+            HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
+            HostRole.Leftover when host.IsInstalled
+                && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)
+                => Mismatch(facts, host),
+            HostRole.Member when IsOtherMember(facts, host) => Mismatch(facts, host),
+            _ => null,
+        };
+
+    private static bool IsOtherMember(ClusterFacts facts, InspectedHost host) => facts.EntryAt(host.Member) is { } counted
+        ? counted.Id != host.MemberId && facts.MemberList!.Any(entry => entry.Id == host.MemberId)
+        : facts.Topology.Members.Any(other => other.Name != host.Member.Name && other.Name == host.Etcd.Settings?["name"]);
+
+    private static EtcdHostException Mismatch(ClusterFacts facts, InspectedHost host)
+        => new("HostIdentityMismatch", host.HostName, host.Member.Name, Describe(host), facts.Refresh) { Subject = host.Member };
+
+    private static string Describe(InspectedHost host) => $"member {host.Etcd.Settings?["name"] ?? host.MemberId ?? "default"}"
+        + (host.ClusterId is null ? "" : $" (member ID {host.MemberId}, cluster ID {host.ClusterId})");
+}

@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>What the safety rules need to know about the host at a member's address.</summary>
+/// <param name="Certificates">The CA file and the leaf certificates, by kubeadm's base name.</param>
+/// <param name="Operations">The finishing command of each operation that the host has a record of.</param>
+internal sealed partial record InspectedHost(
+    EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreMark? Restore,
+    IReadOnlyDictionary<OperationKind, string> Operations)
+{
+    public AppliedDecisions Decisions { get; init; } = AppliedDecisions.None;
+
+    /// <summary>The text of the host's kubeadmcfg.yaml; null if it has none.</summary>
+    public string? KubeadmConfig { get; init; }
+
+    /// <summary>The members that the host knows of. Commands keep them current in kubeadmcfg.yaml; a manifest keeps those of its first
+    /// start.</summary>
+    public IEnumerable<(string Name, string PeerUrl)> KnownMembers
+        => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")
+            .Select(entry => (entry.Groups[1].Value, entry.Groups[2].Value));
+
+    /// <summary>True if etcd runs here, or has a manifest that is active or stopped.</summary>
+    public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
+
+    /// <summary>The cluster ID in the data's write-ahead log; null without readable data.</summary>
+    public string? ClusterId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.ClusterId) : null;
+
+    /// <summary>The member ID in the data's write-ahead log; null without readable data.</summary>
+    public string? MemberId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null;
+
+    public PlacedCertificate? Authority => Certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName);
+
+    /// <summary>The etcd version of a member that runs or was stopped. A manifest that does not start is ignored.</summary>
+    public Version? Version
+        => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;
+
+    public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member)
+    {
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        HostQuery<RestoreMark?> restore = RestoreMark.Query(topology);
+        HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
+            topology.CertificatesDirectory, KubeadmCertificates.LeafNames.Append(KubeadmCertificates.AuthorityName));
+        HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.KubeadmConfigPath]);
+        return new("", Read) { Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts] };
+
+        InspectedHost Read(HostAnswer answer)
+            => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
+            {
+                Decisions = answer.Of(decisions),
+                KubeadmConfig = answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
+            };
+    }
+
+    [GeneratedRegex(@"([a-z0-9][a-z0-9.-]*)=(https://[A-Za-z0-9.:\[\]-]+)")]
+    private static partial Regex InitialClusterEntry();
+}

@@ -1,0 +1,125 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>While a restore, an upgrade, a CA rotation or a member change is unfinished, other commands either work correctly with it or
+/// are refused with the command that finishes it.</summary>
+internal static class UnfinishedRule
+{
+    /// <summary>Whether a restore has started, and the cluster cannot get a quorum unless the restore is finished.</summary>
+    public static bool IsRestoring(ClusterFacts facts)
+    {
+        InspectedHost[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
+        if (marked.Length == 0 || facts.RunningClusterId is not null
+            || marked.All(h => h is { Restore.HasStarted: true, IsInstalled: true }))
+        {
+            return false;
+        }
+
+        // A lost host may have come back. Enough members with the old data can then be started, and the restore itself refuses to go on.
+        string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
+        return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
+            .Any(group => group.Count() >= facts.Quorum);
+    }
+
+    /// <summary>The hosts that still have the working files of a restore, although the cluster has a quorum and every one of them has its
+    /// manifest. The files hold a full copy of the data.</summary>
+    public static IReadOnlyList<InspectedHost> WithFinishedRestore(ClusterFacts facts)
+    {
+        InspectedHost[] marked = [.. facts.Members.Where(h => h.Restore is not null)];
+        return facts.RunningClusterId is not null && marked.All(h => h.IsInstalled) ? marked : [];
+    }
+
+    /// <summary>Whether the members have different versions of etcd because an upgrade was held or interrupted.</summary>
+    public static bool IsUpgrading(ClusterFacts facts)
+    {
+        Version[] versions = [.. facts.Members.Select(h => h.Version).OfType<Version>()];
+        return versions.DistinctBy(v => v.Minor).Count() > 1 || (Recorded(facts, OperationKind.Upgrade) is not null
+            && (versions.Distinct().Count() > 1 || versions.Length < facts.Topology.Members.Count));
+    }
+
+    public static EtcdHaException? OfRestore(ClusterFacts facts, ChangeRequest request)
+        => request.Operation is not (Restore or UninstallCluster or Auxiliary) && IsRestoring(facts)
+            ? new EtcdClusterException("RestoreUnfinished", facts.Topology)
+            : null;
+
+    public static EtcdHaException? OfOthers(ClusterFacts facts, ChangeRequest request)
+        => request.Operation is Auxiliary or Operate or Stop or UninstallCluster or ConfigureKubelet ? null
+            : OfCaRotation(facts, request) ?? OfUpgrade(facts, request) ?? OfMemberChange(facts, request.Operation);
+
+    private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
+    {
+        // If the staging folder of the rotation is lost, the only way out is a new rotation. A lost folder looks like a mistyped path, and
+        // the new rotation makes the first one impossible to finish or undo, so the operator has to ask for it.
+        if (request.MayAbandonRotation)
+        {
+            return null;
+        }
+
+        // The staging folder of the rotation has the right certificates for each pass, so most commands work with that folder.
+        bool isRefused = facts.Staged.IsRotatingCa
+            ? request.Operation is Upgrade or AddMember or ChangeMember
+            : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
+                && facts.Members.Any(h => Pem.Certificates(h.Authority?.Pem ?? "").Count > 1);
+        string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
+        string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
+            : ". If that staging folder is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder");
+        return isRefused ? Unfinished(facts, "CA rotation", finish, undo) : null;
+    }
+
+    private static EtcdClusterException? OfUpgrade(ClusterFacts facts, ChangeRequest request)
+    {
+        if (request.Operation is Upgrade or Restore or RenewCertificates or ConfigureClients or ScheduleBackups || !IsUpgrading(facts))
+        {
+            return null;
+        }
+
+        string finish = Recorded(facts, OperationKind.Upgrade) ?? $"Update-EtcdCluster -EtcdVersion {facts.Members.Max(h => h.Version)}";
+        if (request.Operation is not (RemoveMember or RepairMember))
+        {
+            return Unfinished(facts, "upgrade", finish, "Undo-EtcdUpdate");
+        }
+
+        // etcd raises the cluster version when the last member with the old version leaves. There is no rollback after that.
+        Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
+        bool keepsRollback = facts.Members.Any(h => !request.IsAimedAt(h.Member) && h.Version is { } version && version != desired);
+        return keepsRollback || request.MayFinishUpgrade ? null
+            : Unfinished(facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Undo-EtcdUpdate");
+    }
+
+    private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
+    {
+        // The commands for members finish or undo their own interrupted runs, and refuse to work around those of other members.
+        if (operation is AddMember or RemoveMember or RepairMember or Restore)
+        {
+            return null;
+        }
+
+        string? recorded = Recorded(facts, OperationKind.MemberChange);
+        if (facts.MemberList?.FirstOrDefault(entry => entry.IsLearner) is { } learner)
+        {
+            EtcdMember? member = facts.Topology.Members.FirstOrDefault(m => facts.EntryAt(m) == learner);
+            string undo = $"Remove-EtcdMember {(member is null ? $"-MemberId {learner.Id}" : $"-Member {member}")}";
+            string finish = member is null ? "Add-EtcdMember, with the learner's name and address" : $"Repair-EtcdMember -Member {member}";
+            return Unfinished(facts, "member change", recorded ?? finish, undo);
+        }
+
+        return recorded is not null && operation is not ChangeMember && FreshnessRule.MemberDifferences(facts).Any()
+            ? Unfinished(facts, "member change", recorded, "Remove-EtcdMember, for that member")
+            : null;
+    }
+
+    private static string? Recorded(ClusterFacts facts, OperationKind kind)
+        => facts.Members.Select(h => h.Operations.GetValueOrDefault(kind)).FirstOrDefault(command => command is not null);
+
+    private static string ClusterIdOf(EtcdTopology topology, RestoreMark mark)
+        => EtcdIds.Hex(EtcdIds.ClusterId(topology with { InitialClusterToken = mark.Token, ClusterId = null }));
+
+    private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, string finish, string undo)
+        => new("OperationUnfinished", facts.Topology, operation, finish, undo) { Subject = facts.Topology };
+}

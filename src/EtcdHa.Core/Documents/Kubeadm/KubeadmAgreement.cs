@@ -1,0 +1,58 @@
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.Kubeadm;
+
+/// <summary>Files of one cluster's members must agree in all that a topology says once; default and absent are the same.</summary>
+internal static class KubeadmAgreement
+{
+    /// <summary>Refuses the first difference, naming both files.</summary>
+    /// <param name="isVersionGiven">True: the files' own versions do not count.</param>
+    public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members, bool isVersionGiven)
+    {
+        var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
+        IReadOnlyList<(string Name, MemberUrl Url)> all = Longest(members);
+        (string What, Func<int, string?> Value)[] common =
+        [
+            ("apiVersion", i => files[i].Config.ApiVersion),
+            ("kubernetesVersion", i => Version(files[i].Config.KubernetesVersion)),
+            ("initial-cluster",
+                i => string.Join(',', (members[i].Cluster.All(all.Contains) ? all : members[i].Cluster)
+                    .OrderBy(m => m.Name, StringComparer.Ordinal).Select(m => $"{m.Name}={m.Url}"))),
+            (MemberArguments.InitialClusterToken, i => members[i].Token),
+            ("imageRepository", i => files[i].Config.ImageRepository ?? files[i].Config.ClusterImageRepository),
+            ("imageTag", i => files[i].Config.ImageTag),
+            ("dataDir", i => files[i].Config.DataDirectory ?? defaults.DataDirectory),
+            ("certificatesDir", i => files[i].Config.CertificatesDirectory ?? defaults.CertificatesDirectory),
+            ("encryptionAlgorithm", i => files[i].Config.EncryptionAlgorithm ?? defaults.KeyAlgorithm.KubeadmName()),
+            ("certificateValidityPeriod",
+                i => GoDuration.Format(files[i].Config.CertificateValidityPeriod ?? defaults.CertificateValidity)),
+            ("caCertificateValidityPeriod",
+                i => GoDuration.Format(files[i].Config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidity)),
+            ("the health check timeout", i => GoDuration.Format(files[i].Config.HealthCheckTimeout ?? defaults.HealthCheckTimeout)),
+        ];
+        string[] versions = isVersionGiven ? ["apiVersion", "kubernetesVersion"] : [];
+        foreach ((string what, Func<int, string?> value) in common.Where(c => !versions.Contains(c.What)))
+        {
+            int other = Enumerable.Range(1, files.Count - 1).FirstOrDefault(i => value(i) != value(0));
+            if (other > 0)
+            {
+                throw new EtcdTopologyException(
+                    "KubeadmConfigContradiction", files[0].Source, files[other].Source, what, Shown(value(0)), Shown(value(other)))
+                {
+                    Subject = files[other].Source,
+                };
+            }
+        }
+    }
+
+    /// <summary>The members of the file that names most: a cluster that was grown has one more in each file.</summary>
+    public static IReadOnlyList<(string Name, MemberUrl Url)> Longest(IEnumerable<KubeadmMember> members)
+        => members.Select(m => m.Cluster).MaxBy(cluster => cluster.Count)!;
+
+    private static string? Version(string? text)
+        => KubernetesVersion.TryParse(text, out KubernetesVersion version) ? version.ToString() : text;
+
+    private static string Shown(string? value) => string.IsNullOrEmpty(value) ? "nothing" : $"'{value}'";
+}

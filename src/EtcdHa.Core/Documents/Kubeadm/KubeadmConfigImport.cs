@@ -1,0 +1,185 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Documents.Kubeadm;
+
+internal sealed record KubeadmConfigText(string Source, string Text);
+
+/// <summary>Makes a topology of the configuration files of a cluster's members. Members come from <c>initial-cluster</c>; a member whose
+/// file is not given is taken to have the others' ports. What a topology cannot say is refused, never dropped.</summary>
+internal static partial class KubeadmConfigImport
+{
+    /// <summary>Reads the files of one cluster, one a member, all of them or some.</summary>
+    /// <param name="kubernetesVersion">In place of the files' own version, or null.</param>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file's structure, with line and column; <c>KubeadmConfig…</c>: files
+    /// that contradict each other or say what a topology cannot; and what <see cref="TopologyRules.Validate"/> refuses.</exception>
+    public static ValidatedTopology Read(IReadOnlyList<KubeadmConfigText> files, string? kubernetesVersion)
+    {
+        KubeadmConfigFile[] read = [.. files.Select(f => KubeadmConfigReader.Read(f.Text, f.Source))];
+        KubeadmMember[] members = [.. read.Select(f => new KubeadmMember(f))];
+        List<string> warnings = [.. read.SelectMany(f => f.Warnings)];
+        ValidatedTopology validated = Join(read, members, kubernetesVersion, warnings);
+        foreach (KubeadmMember member in members)
+        {
+            member.CheckSame(validated.Topology, warnings);
+        }
+
+        WarnOfGuesses(read, members, validated.Topology, warnings);
+        return validated with { Warnings = [.. warnings, .. validated.Warnings] };
+    }
+
+    /// <summary>Joins what is known of each member of a cluster, from wherever, to a topology. In what its manifests differ from what they
+    /// were is for the caller to see.</summary>
+    /// <exception cref="EtcdTopologyException">As <see cref="Read"/>, but for the files' structure.</exception>
+    public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files)
+        => Join(files, [.. files.Select(f => new KubeadmMember(f))], null, []);
+
+    private static ValidatedTopology Join(
+        IReadOnlyList<KubeadmConfigFile> files, KubeadmMember[] members, string? kubernetesVersion, List<string> warnings)
+    {
+        RefuseSameMember(members);
+        KubeadmAgreement.Check(files, members, isVersionGiven: kubernetesVersion is not null);
+        return TopologyRules.Validate(Members(members, Settings(files[0], kubernetesVersion, warnings)));
+    }
+
+    private static EtcdTopology Settings(KubeadmConfigFile file, string? kubernetesVersion, List<string> warnings)
+    {
+        KubeadmEtcdConfig config = file.Config;
+        string version = kubernetesVersion ?? Release(file, warnings)
+            ?? throw new EtcdTopologyException("KubeadmConfigVersionMissing", file.Source);
+        var defaults = new EtcdTopology { Members = [], KubernetesVersion = version };
+        return defaults with
+        {
+            KubeadmApiVersion = ApiVersion(file, version, isGiven: kubernetesVersion is not null, warnings),
+            ImageRepository = config.ImageRepository ?? config.ClusterImageRepository,
+            ImageTag = config.ImageTag,
+            DataDirectory = config.DataDirectory ?? defaults.DataDirectory,
+            CertificatesDirectory = config.CertificatesDirectory ?? defaults.CertificatesDirectory,
+            KeyAlgorithm = config.EncryptionAlgorithm is null ? defaults.KeyAlgorithm : Algorithm(file.Source, config.EncryptionAlgorithm),
+            CertificateValidity = config.CertificateValidityPeriod ?? defaults.CertificateValidity,
+            CaCertificateValidity = config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidity,
+            HealthCheckTimeout = config.HealthCheckTimeout ?? defaults.HealthCheckTimeout,
+        };
+    }
+
+    // Vendors add to the version of the release they ship: v1.27.6+vmware.1, v1.28.4-eks-8cb36c9.
+    private static string? Release(KubeadmConfigFile file, List<string> warnings)
+    {
+        string? version = file.Config.KubernetesVersion;
+        if (VendorsVersion().Match(version ?? "") is not { Success: true } match)
+        {
+            // kubeadm takes stable, or latest-1, for a label whose meaning changes.
+            return KubernetesVersion.TryParse(version, out _) ? version : null;
+        }
+
+        warnings.Add($"{file.Source}: kubernetesVersion {version} is taken to be {match.Groups[1].Value}.");
+        return match.Groups[1].Value;
+    }
+
+    // The files' API version stays, unless another Kubernetes version was asked for whose kubeadm does not read it.
+    private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
+    {
+        string api = file.Config.ApiVersion;
+        KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(version), file.Config.ImageTag);
+        if (!isGiven || release.ApiVersions.Contains(api))
+        {
+            return api;
+        }
+
+        warnings.Add($"{file.Source}: kubeadm of Kubernetes {release} does not read {api}; the topology takes {release.ApiVersions[^1]}.");
+        return null;
+    }
+
+    private static EtcdKeyAlgorithm Algorithm(string source, string name) => KeyAlgorithmNames.Find(name)
+        ?? throw new EtcdTopologyException("KubeadmConfigAlgorithmUnknown", source, name, string.Join(", ", KeyAlgorithmNames.All));
+
+    private static EtcdTopology Members(KubeadmMember[] members, EtcdTopology settings)
+    {
+        KubeadmMember first = members[0];
+        IReadOnlyList<(string Name, MemberUrl Url)> cluster = KubeadmAgreement.Longest(members);
+        HashSet<string> own = [.. first.OwnArguments.Where(first.IsNamedIn).Select(a => a.Name)];
+        EtcdTopology topology = settings with
+        {
+            PeerPort = cluster[0].Url.Port,
+            ClientPort = first.ClientPort,
+            MetricsPort = first.Metrics ?? EtcdManifestShape.KubeadmMetricsPort,
+            InitialClusterToken = first.Token,
+            ExtraArgs = [.. Alike(members, m => m.OwnArguments, a => a.Name).Where(a => members.Length > 1 || !own.Contains(a.Name))],
+            ExtraEnvs = Alike(members, m => m.ExtraEnvs, e => e.Name),
+            ServerCertSans = CommonEnd(members.Select(m => m.ServerSans)),
+            PeerCertSans = CommonEnd(members.Select(m => m.PeerSans)),
+        };
+        return topology with
+        {
+            Members = [.. cluster.Select(m => Member(m.Name, m.Url, members.FirstOrDefault(f => f.Name == m.Name), topology))],
+        };
+    }
+
+    private static EtcdMember Member(string name, MemberUrl url, KubeadmMember? file, EtcdTopology topology)
+    {
+        if (file is null && !url.IsAddress)
+        {
+            throw new EtcdTopologyException("KubeadmConfigMemberAddressUnknown", name, url);
+        }
+
+        return new(name, file?.Address ?? url.Host)
+        {
+            DnsName = url.IsAddress ? null : url.Host,
+            PeerPort = url.Port == topology.PeerPort ? null : url.Port,
+            ClientPort = file is null || file.ClientPort == topology.ClientPort ? null : file.ClientPort,
+            MetricsPort = file?.Metrics == topology.MetricsPort ? null : file?.Metrics,
+            ServerCertSans = file is null ? [] : [.. file.ServerSans.SkipLast(topology.ServerCertSans.Count)],
+            PeerCertSans = file is null ? [] : [.. file.PeerSans.SkipLast(topology.PeerCertSans.Count)],
+            ExtraArgs = [.. file?.OwnArguments.Where(a => topology.ExtraArgs.All(t => t.Name != a.Name)) ?? []],
+            ExtraEnvs = [.. file?.ExtraEnvs.Where(e => topology.ExtraEnvs.All(t => t.Name != e.Name)) ?? []],
+        };
+    }
+
+    // What all files say alike of a name.
+    private static T[] Alike<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
+    {
+        ILookup<string, T>[] all = [.. members.Select(m => list(m).ToLookup(name))];
+        return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
+    }
+
+    // The SANs of all members stand last in each member's list.
+    private static string[] CommonEnd(IEnumerable<IReadOnlyList<string>> lists)
+    {
+        IReadOnlyList<string>[] all = [.. lists];
+        int length = all.Length < 2 ? 0 : all.Skip(1).Min(list =>
+            list.Reverse().Zip(all[0].Reverse()).TakeWhile(pair => pair.First == pair.Second).Count());
+        return [.. all[0].TakeLast(length)];
+    }
+
+    private static void RefuseSameMember(KubeadmMember[] members)
+    {
+        KubeadmMember[]? same = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.ToArray();
+        if (same is [{ } one, { } other, ..])
+        {
+            throw new EtcdTopologyException("KubeadmConfigMemberTwice", one.Name, one.Source, other.Source) { Subject = other.Source };
+        }
+    }
+
+    private static void WarnOfGuesses(KubeadmConfigFile[] files, KubeadmMember[] members, EtcdTopology topology, List<string> warnings)
+    {
+        foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
+        {
+            warnings.Add(
+                $"{file.Source}: no node name and advertise address of InitConfiguration, so kubeadm took those of the machine it ran on, "
+                    + "and the certificates made of it carry them (kubernetes/website#31287); they are taken from initial-cluster here.");
+        }
+
+        string[] missing = [.. topology.Members.Select(m => m.Name).Except(members.Select(m => m.Name))];
+        if (missing.Length > 0)
+        {
+            warnings.Add(
+                $"No file of {string.Join(", ", missing)}: known from initial-cluster only; its ports, SANs and extra arguments are "
+                    + "taken to be those all members have.");
+        }
+    }
+
+    // A pre-release is no release.
+    [GeneratedRegex(@"\A(v?[0-9]+\.[0-9]+\.[0-9]+)(\+|-(?!alpha|beta|rc)).+\z", RegexOptions.CultureInvariant)]
+    private static partial Regex VendorsVersion();
+}

@@ -1,0 +1,105 @@
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.Kubeadm;
+
+/// <summary>Writes a member's kubeadm configuration in the topology's API version: the documented page's two documents, InitConfiguration
+/// with the member's name and address and ClusterConfiguration with <c>etcd.local</c>. Without the first, kubeadm takes name and address of
+/// the machine it runs on, and every member's certificates carry that machine's (kubernetes/website#31287). Layout, order and quotes are
+/// the page's: four spaces a level, list items at their parent's.</summary>
+internal static class KubeadmConfigWriter
+{
+    /// <summary>The whole file, UTF-8 text with LF, the same for the same input. Only what differs from kubeadm's default is
+    /// written.</summary>
+    /// <param name="clusterConfigurationOnly">True: without InitConfiguration, as the page of v1beta1 and v1beta2 had it.</param>
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>: asked for in another API version;
+    /// <c>KubeadmApiVersion…</c>: not read by that kubeadm, or without a field for something the topology asks for.</exception>
+    public static string Write(EtcdTopology topology, EtcdMember member, bool clusterConfigurationOnly = false)
+    {
+        CheckShape(topology, clusterConfigurationOnly);
+        KubeadmApiVersions.Check(topology.For(member), KubernetesReleases.Of(topology));
+        return Write(KubeadmEtcdConfig.Of(topology, member), clusterConfigurationOnly);
+    }
+
+    internal static string Write(KubeadmEtcdConfig config, bool clusterConfigurationOnly)
+    {
+        var yaml = new YamlLines();
+        if (!clusterConfigurationOnly)
+        {
+            Init(yaml, config);
+            yaml.Line(0, "---");
+        }
+
+        Cluster(yaml, config);
+        return yaml.ToString();
+    }
+
+    /// <summary>Refuses the old page's shape in an API version whose page never had it.</summary>
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>.</exception>
+    public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
+    {
+        if (clusterConfigurationOnly && KubeadmApiVersions.Of(topology) is not ("v1beta1" or "v1beta2") and string api)
+        {
+            throw new EtcdTopologyException("ClusterConfigurationOnlyRefused", api);
+        }
+    }
+
+    internal static void Head(YamlLines yaml, string apiVersion, string kind)
+    {
+        yaml.Line(0, $"apiVersion: \"{KubeadmApiVersions.Group}/{apiVersion}\"");
+        yaml.Line(0, "kind: " + kind);
+    }
+
+    private static void Init(YamlLines yaml, KubeadmEtcdConfig config)
+    {
+        string address = config.AdvertiseAddress!;
+        Head(yaml, config.ApiVersion, "InitConfiguration");
+        yaml.Line(0, "nodeRegistration:");
+        yaml.Text(4, "name", config.NodeName);
+        yaml.Line(0, "localAPIEndpoint:");
+        yaml.Line(4, "advertiseAddress: " + (IpLiteral.IsIPv6(address) ? YamlText.Quoted(address) : address));
+        if (config is { HasLists: true, HealthCheckTimeout: not null })
+        {
+            yaml.Line(0, "timeouts:");
+            yaml.Duration(4, "controlPlaneComponentHealthCheck", config.HealthCheckTimeout);
+        }
+    }
+
+    // What the API version has no field for was refused when the topology was validated.
+    private static void Cluster(YamlLines yaml, KubeadmEtcdConfig config)
+    {
+        Head(yaml, config.ApiVersion, "ClusterConfiguration");
+        yaml.Text(0, "kubernetesVersion", config.KubernetesVersion);
+        yaml.Text(0, "imageRepository", config.ClusterImageRepository);
+        yaml.Text(0, "certificatesDir", config.CertificatesDirectory);
+        yaml.Text(0, "encryptionAlgorithm", config.EncryptionAlgorithm);
+        yaml.Duration(0, "certificateValidityPeriod", config.CertificateValidityPeriod);
+        yaml.Duration(0, "caCertificateValidityPeriod", config.CaCertificateValidityPeriod);
+        if (config is { HasLists: false, HealthCheckTimeout: not null })
+        {
+            yaml.Line(0, "apiServer:");
+            yaml.Duration(4, "timeoutForControlPlane", config.HealthCheckTimeout);
+        }
+
+        yaml.Line(0, "etcd:");
+        yaml.Line(4, "local:");
+        yaml.Text(8, "imageRepository", config.ImageRepository);
+        yaml.Text(8, "imageTag", config.ImageTag);
+        yaml.Text(8, "dataDir", config.DataDirectory);
+        yaml.List(8, "serverCertSANs", [.. config.ServerCertSans.Select(YamlText.Quoted)]);
+        yaml.List(8, "peerCertSANs", [.. config.PeerCertSans.Select(YamlText.Quoted)]);
+        if (config.HasLists)
+        {
+            EnvironmentFields.Write(yaml, 8, config.ExtraArgs, config.ExtraEnvs);
+            return;
+        }
+
+        // A map, so that none can be given twice.
+        yaml.Line(8, "extraArgs:");
+        foreach (EtcdNameValue argument in config.ExtraArgs)
+        {
+            yaml.Text(12, YamlText.Scalar(argument.Name), argument.Value);
+        }
+    }
+}

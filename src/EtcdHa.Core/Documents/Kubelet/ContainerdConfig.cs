@@ -1,0 +1,59 @@
+using Tomlyn;
+using Tomlyn.Model;
+
+namespace EtcdHa.Core.Documents.Kubelet;
+
+/// <summary>What a configuration of containerd says of its CRI plugin, the part a kubelet talks to.</summary>
+/// <param name="Version">That of the file's form, 1 to 3.</param>
+/// <param name="IsDisabled">The plugin, or one it needs, is among the disabled ones.</param>
+/// <param name="RuntimeType">Of the default runtime; null: not said.</param>
+/// <param name="SystemdCgroup">The option of the default runtime; null: not said.</param>
+/// <param name="PluginSystemdCgroup">The flag <c>systemd_cgroup</c> of the plugin itself, which only the first runtime type has.</param>
+/// <param name="SandboxImage">The image every pod begins with; null: not said.</param>
+internal sealed record ContainerdConfig(
+    long Version, bool IsDisabled, string? RuntimeType, bool? SystemdCgroup, bool PluginSystemdCgroup, string? SandboxImage)
+{
+    private const string Cri = "io.containerd.grpc.v1.cri";
+    private const string CriRuntime = "io.containerd.cri.v1.runtime";
+    private const string CriImages = "io.containerd.cri.v1.images";
+
+    /// <summary>The registry setting <c>config_path</c>: directories separated by colons. Null if it is not set.</summary>
+    public string? RegistryConfigPath { get; init; }
+
+    /// <summary>The registries in <c>registry.mirrors</c>, separated by spaces. Null if there are none.</summary>
+    public string? InlineMirrors { get; init; }
+
+    /// <summary>Reads a file, or what <c>containerd config dump</c> prints; null: it is no TOML.</summary>
+    public static ContainerdConfig? Read(IEnumerable<string> lines)
+    {
+        if (!TomlSerializer.TryDeserialize(string.Join('\n', lines), out TomlTable? config))
+        {
+            return null;
+        }
+
+        long version = Find(config, "version") as long? ?? 1;
+
+        // containerd passes over what stands under the name the plugin has in another version of the form.
+        object? plugin = Find(config, "plugins", version switch { 1 => "cri", 2 => Cri, _ => CriRuntime });
+        string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
+        object? runtime = Find(plugin, "containerd", "runtimes", name);
+        object? sandbox = version < 3 ? Find(plugin, "sandbox_image") : Find(config, "plugins", CriImages, "pinned_images", "sandbox");
+        object? registry = version < 3 ? Find(plugin, "registry") : Find(config, "plugins", CriImages, "registry");
+        return new(
+            version,
+            Find(config, "disabled_plugins") is TomlArray disabled && disabled.Any(p => p is "cri" or Cri or CriRuntime or CriImages),
+            Find(runtime, "runtime_type") as string,
+            Find(runtime, "options", "SystemdCgroup") as bool?,
+            Find(plugin, "systemd_cgroup") is true,
+            Text(sandbox))
+        {
+            RegistryConfigPath = Text(Find(registry, "config_path")),
+            InlineMirrors = Find(registry, "mirrors") is TomlTable mirrors ? Text(string.Join(' ', mirrors.Keys)) : null,
+        };
+    }
+
+    private static string? Text(object? value) => value is string { Length: > 0 } text && !text.Any(char.IsControl) ? text : null;
+
+    private static object? Find(object? table, params string[] path)
+        => path.Aggregate(table, (at, name) => at is TomlTable t && t.TryGetValue(name, out object? value) ? value : null);
+}

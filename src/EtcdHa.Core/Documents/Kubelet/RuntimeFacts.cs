@@ -1,0 +1,88 @@
+using System.Text.RegularExpressions;
+
+namespace EtcdHa.Core.Documents.Kubelet;
+
+/// <summary>Reads what a host told of its container runtimes. What cannot be read is not known, never an error.</summary>
+internal static partial class RuntimeFacts
+{
+    private const string Systemd = "systemd";
+    private const string Cgroupfs = "cgroupfs";
+    private static readonly Version WithNewRuntimes = new(1, 3);
+    private static readonly Version Second = new(2, 0);
+
+    /// <summary>The runtimes whose sockets are there, in the order they were told.</summary>
+    /// <param name="facts">Lines of a name, <c>|</c> and a value; others are passed over.</param>
+    public static IReadOnlyList<FoundRuntime> Read(string facts)
+    {
+        ILookup<string, string> values = facts.Split('\n')
+            .Select(line => line.Split('|', 2))
+            .Where(line => line.Length == 2)
+            .ToLookup(line => line[0], line => line[1].TrimEnd('\r'), StringComparer.Ordinal);
+        IEnumerable<string[]> sockets = values["socket"].Select(v => v.Split('|')).Where(v => v is [_, ['/', ..]]);
+        return [.. sockets.Select(v => Runtime(v[0], v[1], values)).OfType<FoundRuntime>()];
+    }
+
+    private static FoundRuntime? Runtime(string name, string socket, ILookup<string, string> values) => name switch
+    {
+        "containerd" => Containerd(socket, values),
+        "crio" => new(EtcdContainerRuntime.CriO, socket, Known(CrioSetting("cgroup_manager", values) ?? Systemd))
+        {
+            SandboxImage = CrioSetting("pause_image", values),
+        },
+        "cri-dockerd" => new(EtcdContainerRuntime.CriDockerd, socket, DockerDriver(values)) { SandboxImage = SandboxOf(name, values) },
+        "docker" => new(EtcdContainerRuntime.Docker, socket, DockerDriver(values)) { SandboxImage = SandboxOf(name, values) },
+        _ => null,
+    };
+
+    private static FoundRuntime Containerd(string socket, ILookup<string, string> values)
+    {
+        string? told = values["containerd-version"].Select(v => NumberedVersion().Match(v)).FirstOrDefault(m => m.Success)?.Value;
+        Version? version = told is null ? null : Version.Parse(told);
+        var written = ContainerdConfig.Read(values["containerd-config"]);
+        ContainerdConfig? config = values.Contains("containerd-dump") ? ContainerdConfig.Read(values["containerd-dump"]) : written;
+
+        // Without the program and its configuration there is no telling whose socket it is.
+        if (config is null || !(values.Contains("containerd-config") || values.Contains("containerd-version")))
+        {
+            return new(EtcdContainerRuntime.Containerd, socket, null, version);
+        }
+
+        // The plugin's own flag was for the first type of runtimes, the default before containerd 1.3. With another type the plugin does
+        // not load; containerd 2 does not know the flag.
+        bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
+        bool isFirstType = config.RuntimeType is { } type
+            ? type == "io.containerd.runtime.v1.linux"
+            : version is null ? config.Version == 1 : version < WithNewRuntimes;
+        bool isRefused = hasFlag && !isFirstType;
+
+        // Before containerd 1.5 its dump leaves the options of runtimes out.
+        bool isSystemd = hasFlag || (config.SystemdCgroup ?? written?.SystemdCgroup) is true;
+        string driver = isSystemd ? Systemd : Cgroupfs;
+        return new(EtcdContainerRuntime.Containerd, socket, driver, version, !config.IsDisabled && !isRefused)
+        {
+            HasRefusedFlag = isRefused,
+            SandboxImage = config.SandboxImage,
+            RegistryConfigPath = config.RegistryConfigPath,
+            InlineMirrors = config.InlineMirrors,
+        };
+    }
+
+    // The last one counts: crio.conf first, then crio.conf.d in the order of names.
+    private static string? CrioSetting(string name, ILookup<string, string> values)
+        => values["crio-config"].Select(l => CrioLine().Match(l)).LastOrDefault(m => m.Groups[1].Value == name)?.Groups[2].Value;
+
+    private static string? SandboxOf(string program, ILookup<string, string> values)
+        => values[program + "-sandbox"].LastOrDefault(v => v.Length > 0);
+
+    // The default depends on Docker's version and on the cgroups of the host, so without an answer it is not known.
+    private static string? DockerDriver(ILookup<string, string> values)
+        => Known(values["docker-driver"].LastOrDefault(v => v.Length > 0)?.Trim());
+
+    private static string? Known(string? driver) => driver is Systemd or Cgroupfs ? driver : null;
+
+    [GeneratedRegex("""^\s*["']?(?:\w+\.)*(\w+)["']?\s*=\s*["']([^"']+)["']""", RegexOptions.CultureInvariant)]
+    private static partial Regex CrioLine();
+
+    [GeneratedRegex(@"(?<![0-9.])[0-9]{1,5}\.[0-9]{1,5}\.[0-9]{1,5}(?![0-9.])", RegexOptions.CultureInvariant)]
+    private static partial Regex NumberedVersion();
+}

@@ -1,0 +1,104 @@
+using System.Formats.Asn1;
+using System.Net;
+
+namespace EtcdHa.Core.Documents.Pki;
+
+/// <summary>Writes X.509 extensions in DER as Go's crypto/x509 does; .NET's own differ (the BIT STRING of the key usage, basic
+/// constraints).</summary>
+internal static class CertificateExtensions
+{
+    /// <summary>digitalSignature and keyEncipherment, also for EC keys: kubeadm makes no difference. For a CA keyCertSign too, no
+    /// cRLSign.</summary>
+    public static void WriteKeyUsage(AsnWriter writer, bool isAuthority)
+    {
+        AsnWriter value = new(AsnEncodingRules.DER);
+        value.WriteBitString(isAuthority ? [0xA4] : [0xA0], isAuthority ? 2 : 5);
+        Write(writer, Oids.KeyUsage, critical: true, value);
+    }
+
+    /// <summary>Left out when the profile names no usage.</summary>
+    public static void WriteExtendedKeyUsage(AsnWriter writer, CertificateProfile profile)
+    {
+        if (profile.ServerAuth || profile.ClientAuth)
+        {
+            WriteSequence(writer, Oids.ExtendedKeyUsage, critical: false, value =>
+            {
+                if (profile.ServerAuth)
+                {
+                    value.WriteObjectIdentifier(Oids.ServerAuth);
+                }
+
+                if (profile.ClientAuth)
+                {
+                    value.WriteObjectIdentifier(Oids.ClientAuth);
+                }
+            });
+        }
+    }
+
+    public static void WriteBasicConstraints(AsnWriter writer, bool isAuthority)
+        => WriteSequence(writer, Oids.BasicConstraints, critical: true, value =>
+        {
+            if (isAuthority)
+            {
+                value.WriteBoolean(true);
+            }
+        });
+
+    public static void WriteSubjectKeyIdentifier(AsnWriter writer, byte[] identifier)
+    {
+        AsnWriter value = new(AsnEncodingRules.DER);
+        value.WriteOctetString(identifier);
+        Write(writer, Oids.SubjectKeyIdentifier, critical: false, value);
+    }
+
+    public static void WriteAuthorityKeyIdentifier(AsnWriter writer, byte[] identifier)
+        => WriteSequence(writer, Oids.AuthorityKeyIdentifier, critical: false, value => value.WriteOctetString(identifier, ContextTag(0)));
+
+    /// <summary>Left out when the profile has no SAN.</summary>
+    public static void WriteSubjectAlternativeName(AsnWriter writer, CertificateProfile profile)
+    {
+        if (profile.DnsNames.Count + profile.IPAddresses.Count > 0)
+        {
+            WriteSequence(writer, Oids.SubjectAlternativeName, critical: false, value =>
+            {
+                foreach (string name in profile.DnsNames)
+                {
+                    value.WriteCharacterString(UniversalTagNumber.IA5String, name, ContextTag(2));
+                }
+
+                foreach (IPAddress address in profile.IPAddresses)
+                {
+                    value.WriteOctetString(address.GetAddressBytes(), ContextTag(7));
+                }
+            });
+        }
+    }
+
+    public static Asn1Tag ContextTag(int number) => new(TagClass.ContextSpecific, number);
+
+    private static void WriteSequence(AsnWriter writer, string oid, bool critical, Action<AsnWriter> write)
+    {
+        AsnWriter value = new(AsnEncodingRules.DER);
+        using (value.PushSequence())
+        {
+            write(value);
+        }
+
+        Write(writer, oid, critical, value);
+    }
+
+    private static void Write(AsnWriter writer, string oid, bool critical, AsnWriter value)
+    {
+        using (writer.PushSequence())
+        {
+            writer.WriteObjectIdentifier(oid);
+            if (critical)
+            {
+                writer.WriteBoolean(true);
+            }
+
+            writer.WriteOctetString(value.Encode());
+        }
+    }
+}

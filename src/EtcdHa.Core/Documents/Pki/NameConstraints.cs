@@ -1,0 +1,68 @@
+using System.Formats.Asn1;
+using System.Net;
+
+namespace EtcdHa.Core.Documents.Pki;
+
+/// <summary>The DNS names and addresses a CA may sign for, and those it may not (RFC 5280, 4.2.1.10), read as Go's crypto/x509
+/// does.</summary>
+internal sealed class NameConstraints
+{
+    private readonly List<Subtree> _permitted = [];
+    private readonly List<Subtree> _excluded = [];
+
+    /// <summary>True where it also is about names that Go does not check, such as directories: Go then refuses a critical one.</summary>
+    public bool HasOtherKinds { get; }
+
+    /// <exception cref="AsnContentException">The extension is damaged.</exception>
+    public NameConstraints(byte[] extension)
+    {
+        AsnReader lists = new AsnReader(extension, AsnEncodingRules.DER).ReadSequence();
+        while (lists.HasData)
+        {
+            int list = lists.PeekTag().TagValue;
+            AsnReader subtrees = lists.ReadSequence(new Asn1Tag(TagClass.ContextSpecific, list));
+            while (subtrees.HasData)
+            {
+                AsnReader name = subtrees.ReadSequence();
+                int kind = name.PeekTag().TagValue;
+                var tag = new Asn1Tag(TagClass.ContextSpecific, kind);
+                Subtree? subtree = kind switch
+                {
+                    2 => new(AlternativeName.Dns, Domain(name.ReadCharacterString(UniversalTagNumber.IA5String, tag)), []),
+                    7 => new(AlternativeName.IP, "", name.ReadOctetString(tag)),
+                    _ => null,
+                };
+                HasOtherKinds |= kind is not (1 or 2 or 6 or 7);
+                (list == 0 ? _permitted : _excluded).AddRange(subtree is null ? [] : [subtree]);
+            }
+        }
+    }
+
+    // "x509: failed to parse dnsName constraint".
+    private static string Domain(string text)
+        => text.Length == 0 || text.TrimStart('.').Split('.').All(label => label.Length > 0 && label.All(c => c is > ' ' and <= '~'))
+            ? text : throw new AsnContentException($"'{text}' is no domain.");
+
+    /// <summary>Whether a certificate with this name is refused.</summary>
+    public bool Forbids(AlternativeName name)
+    {
+        Subtree[] permitted = [.. _permitted.Where(s => s.Kind == name.Kind)];
+        return _excluded.Any(s => s.Holds(name)) || (permitted.Length > 0 && !permitted.Any(s => s.Holds(name)));
+    }
+
+    /// <param name="Network">Of addresses: the base and its mask, as long as it.</param>
+    private sealed record Subtree(string Kind, string Domain, byte[] Network)
+    {
+        public bool Holds(AlternativeName name) => name.Kind == Kind && (Kind == AlternativeName.IP
+            ? HoldsAddress(IPAddress.Parse(name.Value).GetAddressBytes())
+            : HoldsName(name.Value));
+
+        private bool HoldsAddress(byte[] address) => Network.Length == 2 * address.Length
+            && address.Select((part, i) => (part ^ Network[i]) & Network[address.Length + i]).All(differing => differing == 0);
+
+        // An empty one holds every name; one with a leading dot only those below it.
+        private bool HoldsName(string name) => Domain.Length == 0
+            || name.Equals(Domain, StringComparison.OrdinalIgnoreCase)
+            || name.EndsWith("." + Domain.TrimStart('.'), StringComparison.OrdinalIgnoreCase);
+    }
+}

@@ -1,0 +1,125 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+
+namespace EtcdHa.Core.Documents.Pki;
+
+/// <summary>The signature algorithms Go's crypto/x509 chooses and accepts for RSA and ECDSA keys.</summary>
+internal static class SignatureAlgorithms
+{
+    private const string Sha256Rsa = "1.2.840.113549.1.1.11";
+    private const string Sha384Rsa = "1.2.840.113549.1.1.12";
+    private const string Sha512Rsa = "1.2.840.113549.1.1.13";
+    private const string Sha256Ecdsa = "1.2.840.10045.4.3.2";
+    private const string Sha384Ecdsa = "1.2.840.10045.4.3.3";
+    private const string Sha512Ecdsa = "1.2.840.10045.4.3.4";
+    private const string Pss = "1.2.840.113549.1.1.10";
+    private const string Sha256Pss = Pss + " with SHA-256";
+    private const string Sha384Pss = Pss + " with SHA-384";
+    private const string Sha512Pss = Pss + " with SHA-512";
+
+    /// <summary>Reads an AlgorithmIdentifier: its object identifier, and of RSASSA-PSS the hash too, where Go takes the rest.</summary>
+    /// <exception cref="AsnContentException">It is damaged.</exception>
+    public static string Read(AsnReader algorithm)
+    {
+        string identifier = algorithm.ReadObjectIdentifier();
+        return identifier != Pss || !algorithm.HasData ? identifier : PssOf(algorithm.ReadSequence());
+    }
+
+    /// <summary>Writes the AlgorithmIdentifier of the signatures a key makes.</summary>
+    public static void Write(AsnWriter writer, AsymmetricAlgorithm key)
+    {
+        using (writer.PushSequence())
+        {
+            if (key is RSA)
+            {
+                writer.WriteObjectIdentifier(Sha256Rsa);
+                writer.WriteNull();
+            }
+            else
+            {
+                writer.WriteObjectIdentifier(key.KeySize switch { 384 => Sha384Ecdsa, 521 => Sha512Ecdsa, _ => Sha256Ecdsa });
+            }
+        }
+    }
+
+    /// <summary>Signs with the algorithm <see cref="Write"/> names.</summary>
+    public static byte[] Sign(AsymmetricAlgorithm key, ReadOnlySpan<byte> data)
+    {
+        if (key is RSA rsa)
+        {
+            byte[] signature = new byte[rsa.KeySize / 8];
+            rsa.SignData(data, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+            return signature;
+        }
+
+        ECDsa ecdsa = (ECDsa)key;
+        byte[] buffer = new byte[ecdsa.GetMaxSignatureSize(DSASignatureFormat.Rfc3279DerSequence)];
+        HashAlgorithmName hash = key.KeySize switch
+        {
+            384 => HashAlgorithmName.SHA384,
+            521 => HashAlgorithmName.SHA512,
+            _ => HashAlgorithmName.SHA256,
+        };
+        ecdsa.TrySignData(data, buffer, hash, DSASignatureFormat.Rfc3279DerSequence, out int written);
+        return buffer[..written];
+    }
+
+    /// <summary>Whether a signature is right. Null when the algorithm is none that Go accepts with such a key (SHA-1 among them) or that
+    /// kubeadm could have made.</summary>
+    public static bool? Verify(AsymmetricAlgorithm key, string algorithm, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
+    {
+        HashAlgorithmName? hash = algorithm switch
+        {
+            Sha256Rsa or Sha256Ecdsa or Sha256Pss => HashAlgorithmName.SHA256,
+            Sha384Rsa or Sha384Ecdsa or Sha384Pss => HashAlgorithmName.SHA384,
+            Sha512Rsa or Sha512Ecdsa or Sha512Pss => HashAlgorithmName.SHA512,
+            _ => null,
+        };
+        RSASignaturePadding? padding = algorithm is Sha256Rsa or Sha384Rsa or Sha512Rsa ? RSASignaturePadding.Pkcs1
+            : algorithm.StartsWith(Pss, StringComparison.Ordinal) ? RSASignaturePadding.Pss
+            : null;
+        return (hash, key) switch
+        {
+            (null, _) => null,
+            ({ } h, RSA rsa) when padding is not null => rsa.VerifyData(data, signature, h, padding),
+            ({ } h, ECDsa ecdsa) when padding is null => ecdsa.VerifyData(data, signature, h, DSASignatureFormat.Rfc3279DerSequence),
+            _ => false,
+        };
+    }
+
+    // As crypto/x509 (getSignatureAlgorithmFromAI) has it: one hash for message and mask, a salt as long as it, no other trailer.
+    private static string PssOf(AsnReader parameters)
+    {
+        (string? hash, string? mask, int salt) = (null, null, 20);
+        while (parameters.HasData)
+        {
+            int field = parameters.PeekTag().TagValue;
+            AsnReader value = parameters.ReadSequence(new Asn1Tag(TagClass.ContextSpecific, field));
+            switch (field)
+            {
+                case 0:
+                    hash = value.ReadSequence().ReadObjectIdentifier();
+                    break;
+                case 1:
+                    AsnReader generator = value.ReadSequence();
+                    generator.ReadObjectIdentifier();
+                    mask = generator.ReadSequence().ReadObjectIdentifier();
+                    break;
+                case 2:
+                    value.TryReadInt32(out salt);
+                    break;
+                default:
+                    return Pss;
+            }
+        }
+
+        return (hash, salt) switch
+        {
+            _ when hash != mask => Pss,
+            ("2.16.840.1.101.3.4.2.1", 32) => Sha256Pss,
+            ("2.16.840.1.101.3.4.2.2", 48) => Sha384Pss,
+            ("2.16.840.1.101.3.4.2.3", 64) => Sha512Pss,
+            _ => Pss,
+        };
+    }
+}

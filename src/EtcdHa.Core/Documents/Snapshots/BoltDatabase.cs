@@ -1,0 +1,256 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Collections;
+using System.Text;
+
+namespace EtcdHa.Core.Documents.Snapshots;
+
+/// <summary>One reading of a bbolt database, page by page, with all that <c>bbolt check</c> looks at. No page is read twice, so that it
+/// ends whatever the pages say; who wants to read again opens it again.</summary>
+internal sealed class BoltDatabase
+{
+    // Up to four entries are on one page whatever their size, and etcd advises at most 10 MiB a request.
+    private const int LongestPage = 48 << 20;
+
+    // A branch has keys only, of 32 KiB at most, and two children at least.
+    private const int LongestBranch = 1 << 20;
+    private const int DeepestTree = 32;
+
+    // etcd has ten.
+    private const int MostBuckets = 100;
+
+    private readonly Stream _stream;
+    private readonly CancellationToken _cancellationToken;
+    private readonly BoltMeta _meta;
+    private readonly BitArray _used;
+    private long _usedCount;
+    private byte[] _page;
+
+    /// <param name="stream">The database begins where the stream does; it can seek.</param>
+    /// <exception cref="SnapshotDamageException">It is no database, or ends too early.</exception>
+    public BoltDatabase(Stream stream, CancellationToken cancellationToken)
+    {
+        _stream = stream;
+        _cancellationToken = cancellationToken;
+        _meta = BoltMeta.Find(stream)
+            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotDatabase, "neither of its first two pages is a valid one of bbolt's");
+        if (_meta.PageCount > (ulong)(stream.Length / _meta.PageSize))
+        {
+            throw Truncated();
+        }
+
+        _page = new byte[_meta.PageSize];
+        _used = new BitArray((int)_meta.PageCount);
+        Claim(_used, 0, 2);
+    }
+
+    /// <summary>Takes an entry; both are valid until it returns.</summary>
+    public delegate void EntryAction(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+
+    /// <summary>Its size in bytes; the file may be longer.</summary>
+    public long Length => (long)_meta.PageCount * _meta.PageSize;
+
+    /// <summary>Bytes of the pages that were read. Once all buckets are, the others are free.</summary>
+    public long LengthRead => _usedCount * _meta.PageSize;
+
+    /// <summary>Finds the buckets, in their order.</summary>
+    /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
+    public IReadOnlyList<Bucket> Buckets()
+    {
+        List<Bucket> buckets = [];
+        Walk(_meta.Root, [], [], 0, areBuckets: true, (name, value) =>
+        {
+            if (buckets.Count == MostBuckets || value.Length < BoltPage.HeaderLength || value.Length > _meta.PageSize)
+            {
+                throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it has buckets that etcd has not");
+            }
+
+            buckets.Add(new Bucket(Encoding.Latin1.GetString(name), value.ToArray()));
+        });
+        return buckets;
+    }
+
+    /// <summary>Reads a bucket's entries, in their order.</summary>
+    /// <param name="onlyEnd">True: only those of its last page.</param>
+    /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
+    public void Read(Bucket bucket, EntryAction visit, bool onlyEnd = false)
+    {
+        try
+        {
+            ulong root = BinaryPrimitives.ReadUInt64LittleEndian(bucket.Value);
+            if (root != 0)
+            {
+                Walk(root, [], [], 0, areBuckets: false, visit, onlyEnd);
+            }
+            else if (bucket.Value.Length >= 2 * BoltPage.HeaderLength
+                && new BoltPage(0, bucket.Value.AsSpan(BoltPage.HeaderLength), [], []) is { Kind: BoltPage.Kinds.Leaf } page)
+            {
+                // A small bucket has its only page with it.
+                ReadLeaf(page, areBuckets: false, visit);
+            }
+            else
+            {
+                throw new SnapshotDamageException(EtcdSnapshotFault.PageMalformed, "a bucket has no page");
+            }
+        }
+        catch (SnapshotDamageException e)
+        {
+            e.Bucket = bucket.Name;
+            throw;
+        }
+    }
+
+    /// <summary>Once all buckets were read: checks that the others are free, where the database lists those. etcd's does not.</summary>
+    /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
+    public void CheckFreePages()
+    {
+        if (_meta.Freelist is not { } id)
+        {
+            return;
+        }
+
+        BoltPage page = Load(id, [], []);
+        if (page.Kind != BoltPage.Kinds.Freelist)
+        {
+            throw SnapshotDamageException.Malformed(id, "is no list of free pages");
+        }
+
+        ReadOnlySpan<byte> free = page.Bytes[BoltPage.HeaderLength..];
+        ulong count = (ulong)page.Count;
+        if (count == ushort.MaxValue)
+        {
+            count = BinaryPrimitives.ReadUInt64LittleEndian(free);
+            free = free[sizeof(ulong)..];
+        }
+
+        if (count > (ulong)(free.Length / sizeof(ulong)))
+        {
+            throw SnapshotDamageException.Malformed(id, "lists more free pages than it has room for");
+        }
+
+        var known = new BitArray(_used);
+        for (int i = 0; i < (int)count; i++)
+        {
+            Claim(known, BinaryPrimitives.ReadUInt64LittleEndian(free[(i * sizeof(ulong))..]), 1);
+        }
+
+        if (!known.HasAllSet())
+        {
+            throw new SnapshotDamageException(EtcdSnapshotFault.PageLost, "it has pages that are neither in use nor free");
+        }
+    }
+
+    private static void ReadLeaf(BoltPage page, bool areBuckets, EntryAction visit)
+    {
+        while (page.Next())
+        {
+            if (page.IsBucket != areBuckets)
+            {
+                throw new SnapshotDamageException(
+                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} mixes entries and buckets, as etcd never does")
+                {
+                    Page = (long)page.Id,
+                };
+            }
+
+            visit(page.Key, page.Value);
+        }
+    }
+
+    private static SnapshotDamageException Truncated() => new(EtcdSnapshotFault.Truncated, "it ends before the database does");
+
+    private void Walk(
+        ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, int depth, bool areBuckets, EntryAction visit, bool onlyEnd = false)
+    {
+        BoltPage page = Load(id, from, to);
+        if (page.Kind == BoltPage.Kinds.Leaf)
+        {
+            ReadLeaf(page, areBuckets, visit);
+            return;
+        }
+
+        if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > LongestBranch || depth == DeepestTree)
+        {
+            throw SnapshotDamageException.Malformed(id, "is not of a tree as bbolt makes it");
+        }
+
+        // The children are read into the same memory. A database has thousands of branches: theirs is used again.
+        byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
+        page.Bytes.CopyTo(own);
+        var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);
+        for (bool hasMore = branch.Next(); hasMore;)
+        {
+            ulong child = branch.Child;
+            ReadOnlySpan<byte> first = branch.Key;
+            hasMore = branch.Next();
+            if (!onlyEnd || !hasMore)
+            {
+                Walk(child, first, hasMore ? branch.Key : to, depth + 1, areBuckets, visit, onlyEnd);
+            }
+        }
+
+        ArrayPool<byte>.Shared.Return(own);
+    }
+
+    private BoltPage Load(ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
+    {
+        _cancellationToken.ThrowIfCancellationRequested();
+        Claim(_used, id, 1);
+        Fill(id, 0, _meta.PageSize);
+        uint more = BinaryPrimitives.ReadUInt32LittleEndian(_page.AsSpan(12));
+        long length = (more + 1L) * _meta.PageSize;
+        bool isItself = BinaryPrimitives.ReadUInt64LittleEndian(_page) == id;
+        if (!isItself || length > LongestPage)
+        {
+            throw SnapshotDamageException.Malformed(id, isItself ? "is longer than any of etcd's" : "is another one");
+        }
+
+        Claim(_used, id + 1, more);
+        if (length > _page.Length)
+        {
+            Array.Resize(ref _page, (int)length);
+        }
+
+        Fill(id, _meta.PageSize, (int)length - _meta.PageSize);
+        return new BoltPage(id, _page.AsSpan(0, (int)length), from, to);
+    }
+
+    private void Fill(ulong id, int start, int length)
+    {
+        try
+        {
+            _stream.Position = ((long)id * _meta.PageSize) + start;
+            _stream.ReadExactly(_page, start, length);
+        }
+        catch (EndOfStreamException)
+        {
+            throw Truncated();
+        }
+    }
+
+    private void Claim(BitArray pages, ulong first, uint count)
+    {
+        if (first > _meta.PageCount || count > _meta.PageCount - first)
+        {
+            throw new SnapshotDamageException(EtcdSnapshotFault.PageOutOfRange, $"page {first} is named, and there are {_meta.PageCount}")
+            {
+                Page = (long)first,
+            };
+        }
+
+        for (int page = (int)first; page < (int)first + (int)count; page++)
+        {
+            if (pages[page])
+            {
+                throw new SnapshotDamageException(EtcdSnapshotFault.PageUsedTwice, $"page {page} is used twice") { Page = page };
+            }
+
+            pages[page] = true;
+        }
+
+        _usedCount += pages == _used ? count : 0;
+    }
+
+    /// <param name="Value">The page its tree begins with, or, where that is 0, its only page.</param>
+    internal sealed record Bucket(string Name, byte[] Value);
+}

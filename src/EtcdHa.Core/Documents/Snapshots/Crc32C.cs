@@ -1,0 +1,28 @@
+using System.Buffers.Binary;
+using System.Numerics;
+
+namespace EtcdHa.Core.Documents.Snapshots;
+
+/// <summary>CRC-32C (Castagnoli), with which etcd hashes its data.</summary>
+internal struct Crc32C()
+{
+    private uint _state = uint.MaxValue;
+
+    public readonly uint Value => ~_state;
+
+    public void Append(ReadOnlySpan<byte> data)
+    {
+        uint state = _state;
+        for (; data.Length >= sizeof(ulong); data = data[sizeof(ulong)..])
+        {
+            state = BitOperations.Crc32C(state, BinaryPrimitives.ReadUInt64LittleEndian(data));
+        }
+
+        foreach (byte one in data)
+        {
+            state = BitOperations.Crc32C(state, one);
+        }
+
+        _state = state;
+    }
+}

@@ -1,0 +1,16 @@
+namespace EtcdHa.Core.Documents.Snapshots;
+
+/// <summary>FNV-1a of 64 bits.</summary>
+internal static class Fnv1a
+{
+    public static ulong Hash(ReadOnlySpan<byte> data)
+    {
+        ulong hash = 0xcbf29ce484222325;
+        foreach (byte one in data)
+        {
+            hash = (hash ^ one) * 0x100000001b3;
+        }
+
+        return hash;
+    }
+}

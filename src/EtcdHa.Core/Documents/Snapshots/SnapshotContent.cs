@@ -1,0 +1,146 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace EtcdHa.Core.Documents.Snapshots;
+
+/// <summary>Reads etcd's buckets (etcd: server/storage/schema).</summary>
+internal sealed class SnapshotContent
+{
+    // Go's names begin with a small letter, and URLs has three capitals.
+    private static readonly JsonSerializerOptions AnyCase = new() { PropertyNameCaseInsensitive = true };
+
+    private readonly List<EtcdSnapshotMember> _members = [];
+    private readonly List<string> _removed = [];
+    private readonly List<EtcdSnapshotAlarm> _alarms = [];
+    private EtcdSnapshot _snapshot;
+    private Crc32C _hash = new();
+    private long _entries;
+    private long _leases;
+    private long? _revision;
+
+    private SnapshotContent(EtcdSnapshot snapshot) => _snapshot = snapshot;
+
+    /// <summary>Reads the whole database once.</summary>
+    /// <param name="file">The file; it can seek.</param>
+    /// <param name="snapshot">What is known of it.</param>
+    /// <returns>The same with all that one reading tells.</returns>
+    /// <exception cref="SnapshotDamageException">It is damaged.</exception>
+    public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        var database = new BoltDatabase(file, cancellationToken);
+        var content = new SnapshotContent(snapshot);
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database))
+        {
+            content._hash.Append(Encoding.Latin1.GetBytes(bucket.Name));
+            database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value));
+        }
+
+        long inUse = database.LengthRead;
+        database.CheckFreePages();
+        return content._snapshot with
+        {
+            Revision = content._revision ?? 0,
+            Entries = content._entries,
+            DatabaseSize = database.Length,
+            DatabaseSizeInUse = inUse,
+            StatusHash = content._hash.Value,
+            Members = content._members,
+            RemovedMembers = content._removed,
+            Alarms = content._alarms,
+            Leases = content._leases,
+            IsAuthEnabled = content._snapshot.IsAuthEnabled ?? false,
+        };
+    }
+
+    /// <summary>Reads only the few pages that tell how far it has come.</summary>
+    /// <exception cref="SnapshotDamageException">One of these is damaged.</exception>
+    public static DataPosition ReadPosition(Stream file, CancellationToken cancellationToken)
+    {
+        var database = new BoltDatabase(file, cancellationToken);
+        var content = new SnapshotContent(new() { Path = "", Length = file.Length, Sha256 = "" });
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database).Where(b => b.Name is "key" or "meta"))
+        {
+            database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value), onlyEnd: bucket.Name == "key");
+        }
+
+        return DataPosition.Of(content._snapshot with { Revision = content._revision });
+    }
+
+    private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
+        => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
+            ? buckets
+            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it is a bbolt database without etcd's buckets");
+
+    private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
+
+    private void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        _entries++;
+        _hash.Append(key);
+        _hash.Append(value);
+        if (bucket == "key")
+        {
+            _revision = EtcdEntry.ReadRevision(key).Main;
+            return;
+        }
+
+        try
+        {
+            AddRecord(bucket, Encoding.UTF8.GetString(key), key, value);
+        }
+        catch (Exception e) when (e is JsonException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
+        {
+            throw new SnapshotDamageException(EtcdSnapshotFault.RecordMalformed, $"a record of the bucket {bucket} cannot be read");
+        }
+    }
+
+    private void AddRecord(string bucket, string name, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        switch (bucket, name)
+        {
+            case ("lease", _):
+                _leases++;
+                break;
+            case ("alarm", _):
+                AlarmMember alarm = AlarmMember.Parser.ParseFrom(key);
+                _alarms.Add(new(Hex(alarm.MemberID), alarm.Alarm.ToString().ToUpperInvariant()));
+                break;
+            case ("members", _):
+                Member member = JsonSerializer.Deserialize<Member>(value, AnyCase) ?? throw new JsonException();
+                _members.Add(new(name, member.Name ?? "")
+                {
+                    PeerUrls = member.PeerUrls ?? [],
+                    ClientUrls = member.ClientUrls ?? [],
+                    IsLearner = member.IsLearner,
+                });
+                break;
+            case ("members_removed", _):
+                _removed.Add(name);
+                break;
+            case ("auth", "authEnabled"):
+                _snapshot = _snapshot with { IsAuthEnabled = value is [1] };
+                break;
+            case ("cluster", "clusterVersion"):
+                _snapshot = _snapshot with { ClusterVersion = Encoding.UTF8.GetString(value) };
+                break;
+            case ("meta", "storageVersion"):
+                _snapshot = _snapshot with { StorageVersion = Encoding.UTF8.GetString(value) };
+                break;
+            case ("meta", "consistent_index"):
+                _snapshot = _snapshot with { ConsistentIndex = BinaryPrimitives.ReadUInt64BigEndian(value) };
+                break;
+            case ("meta", "term"):
+                _snapshot = _snapshot with { Term = BinaryPrimitives.ReadUInt64BigEndian(value) };
+                break;
+            case ("meta", "scheduledCompactRev"):
+                _snapshot = _snapshot with { CompactRevision = EtcdEntry.ReadRevision(value).Main };
+                break;
+        }
+    }
+
+    private sealed record Member(string? Name, string[]? PeerUrls, string[]? ClientUrls, bool IsLearner);
+}

@@ -1,0 +1,109 @@
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>What an API server's static pod says of its etcd. Flags are read in every form that kube-apiserver takes:
+/// <c>--etcd-servers=x</c>, <c>--etcd-servers x</c>, <c>--etcd_servers=x</c>, in <c>command</c> or <c>args</c>, quoted or not.</summary>
+internal sealed class ApiServerManifest
+{
+    public const string CaFileFlag = "etcd-cafile";
+    public const string CertFileFlag = "etcd-certfile";
+    public const string KeyFileFlag = "etcd-keyfile";
+
+    private const string ServersFlag = "etcd-servers";
+
+    private readonly string _text;
+    private readonly IReadOnlyList<Flag> _flags;
+
+    private ApiServerManifest(string text, IReadOnlyList<Flag> flags) => (_text, _flags) = (text, flags);
+
+    /// <summary>The endpoints, of a flag that stands several times all.</summary>
+    public IReadOnlyList<string> Servers => ServersOf(_flags.Select(f => (f.Name, f.Value)));
+
+    /// <summary>The value of a flag by its name without dashes; null when it is not given. Of several the last one counts.</summary>
+    public string? this[string name] => _flags.LastOrDefault(f => f.Name == name)?.Value;
+
+    /// <returns>Null when no container of it is told of an etcd.</returns>
+    public static ApiServerManifest? Read(string text)
+    {
+        try
+        {
+            var containers = Field(Field(YamlTree.Parse(text), "spec"), "containers") as YamlList;
+            Flag[]? flags = containers?.Items.Select(c => FlagsOf([.. Words(c, "command"), .. Words(c, "args")]).ToArray())
+                .FirstOrDefault(f => f.Any(flag => flag.Name == ServersFlag));
+            return flags is null ? null : new(text, flags);
+        }
+        catch (YamlTreeException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The endpoints that a command line names.</summary>
+    public static IReadOnlyList<string> ServersOf(IEnumerable<string> arguments)
+        => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (Normal(f.Name), f.Value)));
+
+    /// <summary>The manifest with other endpoints, and with flags that it lacks. Everything else stays as it is, byte for byte.</summary>
+    /// <param name="files">Flags that are added where they are not given.</param>
+    /// <returns>Null when the arguments do not stand on a line each: such a file is its author's to change.</returns>
+    public string? With(IReadOnlyList<string> servers, IReadOnlyList<(string Name, string Value)> files)
+    {
+        string[] lines = _text.Split('\n');
+        Flag[] named = [.. _flags.Where(f => f.Name == ServersFlag)];
+        if (!named.SelectMany(f => f.Words).All(w => SourceOf(lines, w) is not null))
+        {
+            return null;
+        }
+
+        YamlScalar word = named[0].Words[^1];
+        (string before, string source, string after) = SourceOf(lines, word)!.Value;
+        string value = (named[0].Words.Count == 1 ? word.Value[..(word.Value.IndexOf('=', StringComparison.Ordinal) + 1)] : "")
+            + string.Join(',', servers);
+        string written = word.IsPlain ? value : source[0] + value + source[0];
+        string[] added = [.. files.Where(f => this[f.Name] is null).Select(f => $"{before}--{f.Name}={f.Value}")];
+        HashSet<int> gone = [.. named.Skip(1).SelectMany(f => f.Words).Select(w => w.Line - 1)];
+        string text = string.Join('\n', lines.SelectMany((line, i) =>
+            i == word.Line - 1 ? [before + written + after, .. added] : gone.Contains(i) ? [] : new[] { line }));
+        return Read(text) is { } made && made.Servers.SequenceEqual(servers) ? text : null;
+    }
+
+    private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
+        => [.. flags.Where(f => f.Name == ServersFlag).SelectMany(f => f.Value.Split(',', StringSplitOptions.RemoveEmptyEntries))];
+
+    // A word that stands on a line of its own behind a dash, as it is written there.
+    private static (string Before, string Source, string After)? SourceOf(string[] lines, YamlScalar word)
+    {
+        string line = lines[word.Line - 1];
+        string before = line[..(word.Column - 1)];
+        string rest = line[before.Length..];
+        string? source = new[] { word.Value, $"'{word.Value}'", $"\"{word.Value}\"" }
+            .FirstOrDefault(s => rest.StartsWith(s, StringComparison.Ordinal));
+        return source is null || before.Trim() != "-" ? null : (before, source, rest[source.Length..]);
+    }
+
+    // Names as kube-apiserver compares them, which takes a_b for a-b.
+    private static IEnumerable<Flag> FlagsOf(YamlScalar[] words)
+    {
+        for (int i = 0; i < words.Length; i++)
+        {
+            string[] parts = words[i].Value.Split('=', 2);
+            if (parts[0].StartsWith("--", StringComparison.Ordinal))
+            {
+                bool isNext = parts.Length == 1 && i + 1 < words.Length && !words[i + 1].Value.StartsWith('-');
+                yield return isNext
+                    ? new(Normal(parts[0].TrimStart('-')), words[i + 1].Value, [words[i], words[++i]])
+                    : new(Normal(parts[0].TrimStart('-')), parts.ElementAtOrDefault(1) ?? "true", [words[i]]);
+            }
+        }
+    }
+
+    private static string Normal(string name) => name.Replace('_', '-');
+
+    private static IEnumerable<YamlScalar> Words(YamlTree container, string name)
+        => (Field(container, name) as YamlList)?.Items.OfType<YamlScalar>() ?? [];
+
+    private static YamlTree? Field(YamlTree? tree, string name) => ManifestDifference.Field(tree, name);
+
+    /// <param name="Words">One, or the name and the value.</param>
+    private sealed record Flag(string Name, string Value, IReadOnlyList<YamlScalar> Words);
+}

@@ -1,0 +1,246 @@
+using System.Net;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>Makes a topology of the manifests of a running cluster: the one whose own manifests are nearest to them, byte for byte where
+/// kubeadm wrote them of a configuration as the page's. In what they differ <see cref="ManifestDifference"/> tells.</summary>
+internal static class ManifestImport
+{
+    private const string InitialCluster = "initial-cluster";
+    private const string ListenPeerUrls = "listen-peer-urls";
+
+    // What Kubernetes' own images are called, and every mirror of them.
+    private const string ImageName = "/etcd:";
+
+    /// <param name="members">All members of the cluster. What a topology says once and only a founding or a first start looks at is taken
+    /// from the first that says it.</param>
+    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigNotTopology</c> and others of <see cref="KubeadmConfigImport"/>: the cluster
+    /// has what no topology can say.</exception>
+    public static ValidatedTopology Read(IReadOnlyList<FoundMember> members, FoundSettings settings)
+    {
+        FoundPod[] pods =
+            [.. members.Select(m => FoundPod.Read(m.Manifest) ?? throw Unsayable(m, "manifest", "", "a pod that runs etcd"))];
+        (string repository, string tag) = ImageOf(members[0], pods[0]);
+        (string Name, string Url)[] cluster = Cluster(members, pods);
+        string[] shared = [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
+        Found[] found = [.. members.Zip(pods, (member, pod) => new Found(member, pod, cluster, shared))];
+        string? token = found.Select(f => f.Token).FirstOrDefault(t => t is not null);
+        EtcdTopologyException? refusal = null;
+        Candidate? best = null;
+        foreach ((KubernetesVersion version, string api) in Versions(tag, settings))
+        {
+            try
+            {
+                KubernetesRelease release = KubernetesReleases.Find(version, tag);
+                bool isDefaultTag = tag == release.EtcdTag(version.Patch);
+                KubeadmEtcdConfig common = Common(settings, version, api) with
+                {
+                    ImageRepository = repository.Unless(release.ImageRepository(version.Patch)),
+                    ImageTag = isDefaultTag ? null : tag,
+                    HealthCheckTimeout = pods[0].HealthCheckTimeout,
+                };
+                ValidatedTopology topology = KubeadmConfigImport.Join(
+                    [.. found.Select(f => new KubeadmConfigFile(f.Member.Source, f.Config(common, token), []))]);
+                (string Written, string Found)[] manifests = [.. members.Select(m => (Written(topology.Topology, m), m.Manifest))];
+                Candidate candidate = new(topology, manifests.Sum(m => Distance(m.Written, m.Found)), isDefaultTag, version)
+                {
+                    HasSameFlagOrder = manifests.All(m => m.Written == m.Found || FlagOrder.Like(m.Written, m.Found) == m.Written),
+                };
+                best = best is null || candidate.IsBetterThan(best, settings) ? candidate : best;
+            }
+            catch (EtcdTopologyException e)
+            {
+                // Another version may have what this one has not.
+                refusal ??= e;
+            }
+        }
+
+        ValidatedTopology read = best?.Topology ?? throw refusal!;
+        return read with { Warnings = [.. found.SelectMany(f => f.Losses), .. read.Warnings] };
+    }
+
+    private static string Written(EtcdTopology topology, FoundMember member)
+        => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
+
+    // The lines that only one of the manifests has. The order of different flags does not count.
+    private static int Distance(string written, string found)
+    {
+        string[] ours = written.Split('\n');
+        string[] theirs = found.Split('\n');
+        int lines = ours.Except(theirs).Count() + theirs.Except(ours).Count();
+        return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
+    }
+
+    // Every kubeadm that installs the image, else the newest of each minor; and those that the hosts speak of.
+    private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, FoundSettings settings)
+    {
+        if (settings.KubernetesVersion is { } given)
+        {
+            var version = KubernetesVersion.Parse(given);
+            return Apis(KubernetesReleases.Find(version, tag), settings).Select(api => (version, api));
+        }
+
+        (KubernetesRelease Release, int Patch)[] all =
+            [.. KubernetesReleases.All.SelectMany(r => Enumerable.Range(0, r.CheckedPatch + 1), (release, patch) => (release, patch))];
+        (KubernetesRelease Release, int Patch)[] fitting =
+            [.. all.Where(v => v.Release.EtcdTag(v.Patch) == tag || v.Release.PreviousMinorEtcdTags.At(v.Patch) == tag)];
+        string?[] named = [settings.ConfiguredVersion, settings.KubeletVersion];
+        return from v in (fitting.Length > 0 ? fitting : all.Where(v => v.Patch == v.Release.CheckedPatch))
+                   .Union(all.Where(v => named.Contains($"v1.{v.Release.Minor}.{v.Patch}")))
+               from api in Apis(v.Release, settings)
+               select (new KubernetesVersion(1, v.Release.Minor, v.Patch), api);
+    }
+
+    private static IEnumerable<string> Apis(KubernetesRelease release, FoundSettings settings)
+        => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
+
+    // Up to v1beta3 a configuration has no field for algorithm and validity.
+    private static KubeadmEtcdConfig Common(FoundSettings settings, KubernetesVersion version, string api)
+    {
+        var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
+        return !config.HasLists ? config : config with
+        {
+            EncryptionAlgorithm = settings.KeyAlgorithm?.KubeadmName(),
+            CertificateValidityPeriod = settings.CertificateValidity,
+            CaCertificateValidityPeriod = settings.CaCertificateValidity,
+        };
+    }
+
+    private static (string Repository, string Tag) ImageOf(FoundMember member, FoundPod pod)
+    {
+        int name = pod.Image?.LastIndexOf(ImageName, StringComparison.Ordinal) ?? -1;
+        return name > 0 && !pod.Image!.Contains('@', StringComparison.Ordinal)
+            ? (pod.Image[..name], pod.Image[(name + ImageName.Length)..])
+            : throw Unsayable(member, "image", pod.Image ?? "", "repository/etcd:tag");
+    }
+
+    // As etcd knows them, in the order of a manifest that knows all: a cluster that grew has others in each.
+    private static (string Name, string Url)[] Cluster(IReadOnlyList<FoundMember> members, FoundPod[] pods)
+    {
+        string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
+            .MaxBy(cluster => cluster.Length)!;
+        return [.. members.SelectMany(m => m.PeerUrls, (member, url) => (member.Name, url)).OrderBy(m => PlaceOf(m.url))];
+
+        int PlaceOf(string url)
+            => Array.FindIndex(order, entry => entry.EndsWith("=" + url, StringComparison.Ordinal)) is var i and >= 0 ? i : order.Length;
+    }
+
+    private static EtcdTopologyException Unsayable(FoundMember member, string what, string found, string wanted)
+        => new("KubeadmConfigNotTopology", member.Source, what, found, wanted);
+
+    private sealed record Candidate(ValidatedTopology Topology, int Distance, bool IsDefaultTag, KubernetesVersion Version)
+    {
+        public required bool HasSameFlagOrder { get; init; }
+
+        public bool IsBetterThan(Candidate other, FoundSettings settings) => Rank(settings).CompareTo(other.Rank(settings)) > 0;
+
+        private (int, bool, bool, bool, bool, bool, int, int) Rank(FoundSettings settings) => (
+            -Distance,
+            settings.ConfiguredVersion == Version.ToString(),
+            IsDefaultTag,
+            settings.KubeletVersion == Version.ToString(),
+            KubernetesVersion.TryParse(settings.KubeletVersion, out KubernetesVersion kubelet) && kubelet.Minor == Version.Minor,
+            HasSameFlagOrder,
+            Version.Minor,
+            Version.Patch);
+    }
+
+    /// <summary>A member as a kubeadm configuration would have it.</summary>
+    /// <param name="SharedNames">What stands in every member's certificates.</param>
+    private sealed record Found(FoundMember Member, FoundPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
+    {
+        public IEnumerable<string> Losses => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
+            $"{Member.Source}: etcd has its settings from {f.Value}. Who the member is and where it listens was taken over; what else the "
+                + "file sets goes into extra arguments, which this module's manifest has in its place.");
+
+        public string? Token => Said(Member, Pod, MemberArguments.InitialClusterToken);
+
+        public KubeadmEtcdConfig Config(KubeadmEtcdConfig common, string? token)
+        {
+            string address = Address();
+            KubeadmEtcdConfig config = common with
+            {
+                NodeName = Member.Name,
+                AdvertiseAddress = address,
+                DataDirectory = DataDirectory(),
+                CertificatesDirectory = EtcdCommandLine.CertificatesDirectoryOf(Said(Member, Pod, "trusted-ca-file")),
+                ServerCertSans = Own(Member.ServerCertSans),
+                PeerCertSans = Own(Member.PeerCertSans),
+            };
+            EtcdNameValue[] defaults = [.. EtcdPodSpec.Of(config).Command.Skip(1).Select(a => new EtcdNameValue(a[2..]))];
+            return config with
+            {
+                ExtraArgs =
+                [
+                    new(InitialCluster, string.Join(',', Cluster.Select(m => $"{m.Name}={m.Url}"))),
+                    .. token is null ? [] : new[] { new EtcdNameValue(MemberArguments.InitialClusterToken, token) },
+                    .. AdvertisedUrl() is { } url ? new[] { new EtcdNameValue("advertise-client-urls", url) } : [],
+                    .. OwnArguments(defaults),
+                ],
+                ExtraEnvs = [.. Pod.Environment.Where(e => !IsFlag(e, defaults))],
+            };
+        }
+
+        private static string? Said(FoundMember member, FoundPod pod, string flag)
+            => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag];
+
+        private string? DataDirectory()
+        {
+            // The running etcd has the expanded value of a flag that contains a variable.
+            string? directory = Said(Member, Pod, "data-dir");
+            directory = directory?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?["data-dir"] ?? directory : directory;
+            return directory is null || PodVolumes.IsOnHost(directory) ? directory
+                : throw Unsayable(Member, "data-dir", directory, "a directory in a hostPath volume");
+        }
+
+        // One of kubeadm's defaults is an extra argument only if the flag is repeated, or if it stands among the extra arguments. Newer
+        // kubeadms put those after the sorted defaults; in any other order the position means nothing.
+        private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
+        {
+            string[] leading =
+                [.. Pod.Flags.Select(f => f.Name).TakeWhile(name => name is not (InitialCluster or "advertise-client-urls"))];
+            bool extrasComeLast = leading.Contains("cert-file") && leading.Contains("peer-cert-file")
+                && leading.SequenceEqual(leading.Order(StringComparer.Ordinal));
+            return Pod.Flags.Where((flag, i) => !ArgumentRules.IsOwned(flag.Name)
+                && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
+        }
+
+        // etcd ends where a variable and a flag say the same: what is a flag in the topology's manifest cannot stay a variable.
+        private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
+            => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
+
+        // The one that leads to the host of the peer URL; etcd tells others who listen elsewhere, too.
+        private string? AdvertisedUrl()
+        {
+            string? host = MemberUrl.Parse(Member.PeerUrls[0])?.Host;
+            return Member.ClientUrls.FirstOrDefault(url => MemberUrl.Parse(url) is { } parsed && parsed.Host == host)
+                ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
+        }
+
+        // Of a member known by a DNS name: where it listens, else the first address of its certificate, which is the host's in kubeadm's.
+        private string Address()
+        {
+            string[] hosts =
+            [
+                .. Member.PeerUrls.Concat((Said(Member, Pod, ListenPeerUrls) ?? "").Split(','))
+                    .Select(url => MemberUrl.Parse(url)?.Host).OfType<string>(),
+                .. Member.PeerCertSans,
+            ];
+            return Array.Find(hosts, IsOfHost)
+                ?? throw Unsayable(Member, InitialCluster, Member.PeerUrls[0], "an IP address: etcd listens on addresses only");
+        }
+
+        private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
+            && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
+
+        // Without those that kubeadm gives every certificate; what all members have goes last, as in a configuration of the topology's.
+        private string[] Own(IReadOnlyList<string> names) =>
+        [
+            .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))
+                .OrderBy(name => Array.IndexOf(SharedNames, name)),
+        ];
+    }
+}

@@ -1,0 +1,74 @@
+using EtcdHa.Core.Spec.Yaml;
+using static EtcdHa.Core.Documents.StaticPods.ManifestDifference;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>Translates paths inside the etcd container to paths on the host, through the pod's volumes.</summary>
+internal sealed class PodVolumes
+{
+    private const string NotOnHost = " (inside the container only)";
+
+    private readonly string _workingDirectory;
+
+    // The longest mount path comes first. HostPath is null for a volume that is not a hostPath volume.
+    private readonly (string MountPath, string? HostPath)[] _mounts;
+
+    /// <param name="spec">The pod's spec.</param>
+    /// <param name="container">The etcd container in that spec.</param>
+    public PodVolumes(YamlTree? spec, YamlTree? container)
+    {
+        _workingDirectory = Text(container, "workingDir") ?? "/";
+        _mounts =
+        [
+            .. Items(container, "volumeMounts")
+                .Select(mount => (MountPath: Normalize(Text(mount, "mountPath") ?? ""), HostPath: SourceOf(mount)))
+                .OrderByDescending(mount => mount.MountPath.Length),
+        ];
+
+        string? SourceOf(YamlTree mount)
+        {
+            YamlTree? volume = Items(spec, "volumes").FirstOrDefault(v => Text(v, "name") == Text(mount, "name"));
+            return Text(Field(volume, "hostPath"), "path") is { } path
+                ? $"{path}/{Text(mount, "subPath") ?? Text(mount, "subPathExpr")}" : null;
+        }
+    }
+
+    /// <summary>Removes repeated and trailing slashes, <c>.</c> and <c>..</c> from an absolute path.</summary>
+    public static string Normalize(string path)
+    {
+        List<string> parts = [];
+        foreach (string part in path.Split('/').Where(p => p is not ("" or ".")))
+        {
+            if (part != "..")
+            {
+                parts.Add(part);
+            }
+            else if (parts.Count > 0)
+            {
+                parts.RemoveAt(parts.Count - 1);
+            }
+        }
+
+        return "/" + string.Join('/', parts);
+    }
+
+    /// <summary>The host path of a container path; null when no hostPath volume contains it.</summary>
+    public string? HostPath(string containerPath)
+    {
+        string path = Normalize(containerPath.StartsWith('/') ? containerPath : $"{_workingDirectory}/{containerPath}");
+        (string mount, string? source) = Array.Find(
+            _mounts, m => (path + "/").StartsWith(m.MountPath.TrimEnd('/') + "/", StringComparison.Ordinal));
+        return source is null ? null : Normalize($"{source}/{path[mount.Length..]}");
+    }
+
+    /// <summary>The value of an etcd flag, as a host path if the flag names a file or a directory. A data directory outside the volumes is
+    /// marked, so that it never equals a host path.</summary>
+    public string Resolve(string flag, string value)
+    {
+        bool isPath = flag.EndsWith("-file", StringComparison.Ordinal) || flag.EndsWith("-dir", StringComparison.Ordinal);
+        return !isPath || value.Length == 0 ? value : HostPath(value) ?? (flag == "data-dir" ? value + NotOnHost : value);
+    }
+
+    /// <summary>False for a data directory that <see cref="Resolve"/> found in no hostPath volume.</summary>
+    public static bool IsOnHost(string resolved) => !resolved.EndsWith(NotOnHost, StringComparison.Ordinal);
+}

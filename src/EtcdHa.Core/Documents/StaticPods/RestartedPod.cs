@@ -1,0 +1,71 @@
+using System.Globalization;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>Makes the kubelet replace a static pod, with the annotation that <c>kubectl rollout restart</c> uses.</summary>
+internal static class RestartedPod
+{
+    public const string Annotation = "kubectl.kubernetes.io/restartedAt";
+
+    /// <summary>The manifest with the annotation set to a time. All other lines stay as they are.</summary>
+    /// <returns>Null if the manifest's metadata is not in YAML block style.</returns>
+    public static string? Annotate(string manifest, DateTimeOffset now)
+    {
+        List<string> lines = [.. manifest.Split('\n')];
+        int metadata = lines.FindIndex(line => IsKey(line, "", "metadata"));
+        if (metadata < 0 || Children(lines, metadata) is not [var first, ..] fields)
+        {
+            return null;
+        }
+
+        string end = lines[metadata].EndsWith('\r') ? "\r" : "";
+        string indent = IndentOf(lines[first]);
+        int annotations = fields.FirstOrDefault(i => IsKey(lines[i], indent, "annotations"), -1);
+        if (annotations < 0)
+        {
+            lines.Insert(annotations = metadata + 1, $"{indent}annotations:{end}");
+        }
+        else if (lines[annotations].TrimEnd().EndsWith(": {}", StringComparison.Ordinal))
+        {
+            lines[annotations] = $"{indent}annotations:{end}";
+        }
+
+        int[] entries = Children(lines, annotations);
+        indent = entries.Length > 0 ? IndentOf(lines[entries[0]]) : indent + "  ";
+        foreach (int earlier in entries.Where(i => IsKey(lines[i], indent, Annotation)).OrderDescending())
+        {
+            lines.RemoveAt(earlier);
+        }
+
+        string time = now.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
+        lines.Insert(annotations + 1, $"{indent}{Annotation}: \"{time}\"{end}");
+        string text = string.Join('\n', lines);
+        return ValueIn(text) == time ? text : null;
+    }
+
+    private static string? ValueIn(string manifest)
+    {
+        try
+        {
+            YamlTree? annotations = ManifestDifference.Field(ManifestDifference.Field(YamlTree.Parse(manifest), "metadata"), "annotations");
+            return (ManifestDifference.Field(annotations, Annotation) as YamlScalar)?.Value;
+        }
+        catch (YamlTreeException)
+        {
+            return null;
+        }
+    }
+
+    // The indexes of the lines that are nested under a line, without blank lines and comments.
+    private static int[] Children(List<string> lines, int parent) =>
+    [
+        .. Enumerable.Range(parent + 1, lines.Count - parent - 1)
+            .Where(i => lines[i].Trim() is not ("" or ['#', ..]))
+            .TakeWhile(i => IndentOf(lines[i]).Length > IndentOf(lines[parent]).Length),
+    ];
+
+    private static bool IsKey(string line, string indent, string key) => line.StartsWith($"{indent}{key}:", StringComparison.Ordinal);
+
+    private static string IndentOf(string line) => line[..^line.TrimStart(' ').Length];
+}

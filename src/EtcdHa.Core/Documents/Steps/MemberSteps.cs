@@ -1,0 +1,144 @@
+using System.Text;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Documents.Steps;
+
+/// <summary>One file of a member's certificates directory as it lies in the staging folder.</summary>
+internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Content)
+{
+    public static bool IsKeyPath(string path) => path.EndsWith(".key", StringComparison.Ordinal);
+}
+
+/// <summary>One file of a member's certificates directory as a plan knows it.</summary>
+/// <param name="Content">The bytes; null while it is still to be made.</param>
+internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
+
+/// <summary>The page's procedure as typed steps: what each of its parts wants on a host.</summary>
+internal static class MemberSteps
+{
+    /// <summary>The kubeadm configuration in the SSH user's home, as the page has it.</summary>
+    public const string KubeadmConfigPath = "~/kubeadmcfg.yaml";
+
+    public const string KubeletUnit = "kubelet.service";
+
+    internal const int DirectoryMode = 0x1ED; // 0755
+    internal const int PrivateDirectoryMode = 0x1C0; // 0700
+    internal const int FileMode = 0x1A4; // 0644
+    internal const int PrivateFileMode = 0x180; // 0600
+
+    /// <summary>"Configure the kubelet to be a service manager for etcd": drop-in, KubeletConfiguration where the generation has one,
+    /// running unit.</summary>
+    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: a path is not one of a file, from the root.</exception>
+    public static IReadOnlyList<HostStep> KubeletService(KubeletOptions options, KubeletSettings settings)
+    {
+        RequireFilePath(options.ConfigPath, KubeletOptions.DefaultConfigPath);
+        RequireFilePath(options.DropInPath, KubeletOptions.DefaultDropInPath);
+        string dropInDirectory = UnixPath.Parent(options.DropInPath);
+        string configDirectory = UnixPath.Parent(options.ConfigPath);
+        string dropIn = KubeletFiles.DropIn(options, settings);
+        DirectoryStep[] directories =
+        [
+            new(UnixPath.Parent(options.ManifestDirectory), DirectoryMode, Enforce: false),
+            new(options.ManifestDirectory, PrivateDirectoryMode, Enforce: false),
+            new(dropInDirectory, DirectoryMode, Enforce: false),
+            .. settings.HasConfigFile ? new DirectoryStep[] { new(configDirectory, DirectoryMode, Enforce: false) } : [],
+        ];
+        FileStep[] files =
+        [
+            .. settings.HasConfigFile
+                ? [RootFile(options.ConfigPath, KubeletFiles.Configuration(options, settings), configDirectory)] : Array.Empty<FileStep>(),
+            RootFile(options.DropInPath, dropIn, dropInDirectory),
+        ];
+        return
+        [
+            // The configuration's directory is by default one of those before it: one step, one row.
+            .. directories.DistinctBy(d => d.Path),
+            .. files,
+            new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.ProvingArgument(options, settings)),
+        ];
+    }
+
+    /// <summary>"Copy certificates and kubeadm configs": the pki tree (kubeadm's owner and modes) and kubeadmcfg.yaml.</summary>
+    public static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<StagedFile> pki, string kubeadmConfig)
+        => MemberFiles(topology, [.. pki.Select(f => new PlannedFile(f.RelativePath, f.Content))], kubeadmConfig);
+
+    internal static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<PlannedFile> pki, string kubeadmConfig)
+    {
+        string root = topology.CertificatesDirectory;
+        return
+        [
+            KubeadmConfig(InitialClusterState.For(topology, kubeadmConfig)),
+            new DirectoryStep(UnixPath.Parent(root), DirectoryMode, Enforce: false),
+            new DirectoryStep(root, DirectoryMode, Enforce: true),
+            new DirectoryStep(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true),
+            .. pki.Select(f => File(UnixPath.Join(root, f.RelativePath), f.Content, HostStep.RootOwner, ModeOf(f.RelativePath), root) with
+            {
+                Effect = f.RelativePath == KubeadmCertificates.AuthorityCertificateFile ? StepEffect.ReplacesAuthority : StepEffect.None,
+            }),
+        ];
+    }
+
+    /// <summary>kubeadmcfg.yaml in its place.</summary>
+    internal static FileStep KubeadmConfig(string text)
+        => new(KubeadmConfigPath, Utf8(text), HostStep.SshUserOwner, FileMode, "~")
+        {
+            EquivalentSha256 = Sha256Sum.Of(Utf8(InitialClusterState.Opposite(text))),
+        };
+
+    /// <summary>Files of root's below a directory that is there: keys 0600, others 0644.</summary>
+    internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files) => files.Select(file => new FileStep(
+        UnixPath.Join(root, file.RelativePath), file.Content, HostStep.RootOwner, ModeOf(file.RelativePath), root));
+
+    private static int ModeOf(string path) => StagedFile.IsKeyPath(path) ? PrivateFileMode : FileMode;
+
+    /// <summary>"Create the static pod manifests": the data directory and the manifest, as <c>kubeadm init phase etcd local</c> leaves
+    /// them.</summary>
+    /// <param name="manifest">The manifest's text.</param>
+    public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest)
+        => [.. DataAndManifestDirectories(topology, member), Manifest(manifest)];
+
+    private static HostStep[] DataAndManifestDirectories(EtcdTopology topology, EtcdMember member) =>
+    [
+        new MoveAsideStep(topology.DataDirectory, WalDirectory(topology, member)),
+        new DirectoryStep(topology.DataDirectory, PrivateDirectoryMode, Enforce: true),
+        new DirectoryStep(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), DirectoryMode, Enforce: false),
+        new DirectoryStep(EtcdTopology.DefaultManifestDirectory, PrivateDirectoryMode, Enforce: false),
+    ];
+
+    /// <summary>The directory of a member's write-ahead log: beside the database unless an extra argument moves it.</summary>
+    internal static string WalDirectory(EtcdTopology topology, EtcdMember member)
+        => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDirectory, "member/wal");
+
+    /// <summary>The manifest in its place.</summary>
+    internal static FileStep Manifest(string text)
+        => new(ManifestPath, Utf8(text), HostStep.RootOwner, PrivateFileMode, UnixPath.Parent(EtcdTopology.DefaultManifestDirectory))
+        {
+            Effect = StepEffect.RestartsEtcd,
+        };
+
+    /// <summary>Where the manifest of a member waits that was stopped: the kubelet does not look there, nor after a reboot.</summary>
+    public static string StoppedManifestPath { get; }
+        = UnixPath.Join(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), "etcd.yaml.stopped");
+
+    private static FileStep RootFile(string path, string text, string stageIn)
+        => new(path, Utf8(text), HostStep.RootOwner, FileMode, stageIn);
+
+    private static HostStep File(string path, ReadOnlyMemory<byte>? content, string owner, int mode, string stageIn)
+        => content is { } known ? new FileStep(path, known, owner, mode, stageIn) : new PendingFileStep(path, owner, mode);
+
+    /// <summary>The manifest on every host.</summary>
+    public static string ManifestPath { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "etcd.yaml");
+
+    internal static void RequireFilePath(string path, string example)
+    {
+        if (!path.StartsWith('/') || path.EndsWith('/') || path.Contains("//", StringComparison.Ordinal) || path.Any(char.IsControl)
+            || path.Split('/').Any(part => part is "." or ".."))
+        {
+            throw new EtcdHostException("HostPathInvalid", path, example);
+        }
+    }
+
+    private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
+}

@@ -1,0 +1,102 @@
+namespace EtcdHa.Core.Documents.Steps;
+
+/// <summary>Finds what applying steps to a host would change. Pure: the same answer serves a plan, a run and a drift check.</summary>
+internal static class StepComparer
+{
+    /// <returns>One change a step, unchanged ones too.</returns>
+    /// <exception cref="EtcdHostException"><c>HostPathBlocked</c>: something of another kind lies at a path.</exception>
+    public static IReadOnlyList<StepChange> Compare(IReadOnlyList<HostStep> steps, HostState state)
+    {
+        var changes = new List<StepChange>(steps.Count);
+        foreach (HostStep step in steps)
+        {
+            changes.Add(step switch
+            {
+                DirectoryStep directory => Compare(directory, state),
+                FileStep file => Compare(
+                    file, file.Path, file.Owner, file.Mode, state,
+                    state.Paths[file.Path].Sha256 is var found && file.Matches(found) ? found : file.Sha256),
+                PendingFileStep file => Compare(file, file.Path, file.Owner, file.Mode, state, null),
+                MoveAsideStep => new StepChange(step, step.Target, null, EtcdChange.Unchanged, ""),
+                UnitStep unit => Compare(unit, state, changes),
+                _ => throw new ArgumentException($"Unknown step {step.GetType().Name}.", nameof(steps)),
+            });
+        }
+
+        return changes;
+    }
+
+    private static StepChange Compare(DirectoryStep step, HostState state)
+    {
+        PathState found = state.Paths[step.Path];
+        if (found.Kind is not (PathKind.Absent or PathKind.Directory))
+        {
+            throw Blocked(state, step.Path, "directory");
+        }
+
+        StepDifference difference = found.Kind == PathKind.Absent ? StepDifference.Absent
+            : step.Enforce ? Differences(found, HostStep.RootOwner, step.Mode, null)
+            : StepDifference.None;
+        return Change(step, step.Path, HostStep.RootOwner, step.Mode, found, difference);
+    }
+
+    // What is made anew in this run has no hash yet: its content differs, whatever is there.
+    private static StepChange Compare(HostStep step, string wantedPath, string wantedOwner, int mode, HostState state, string? sha256)
+    {
+        PathState found = state.Paths[wantedPath];
+        string path = state.Resolve(wantedPath);
+        string owner = state.ResolveOwner(wantedOwner);
+        StepDifference difference = found.Kind switch
+        {
+            PathKind.Directory => throw Blocked(state, path, "file"),
+            PathKind.Absent => StepDifference.Absent,
+            PathKind.Other => StepDifference.Kind,
+            _ => Differences(found, owner, mode, sha256 ?? "made anew"),
+        };
+        StepChange change = Change(step, path, owner, mode, found, difference);
+        return sha256 is null && difference.HasFlag(StepDifference.Content) ? change with { Reason = "made anew in this run" } : change;
+    }
+
+    private static StepChange Compare(UnitStep step, HostState state, List<StepChange> before)
+    {
+        UnitState found = state.Units[step.Unit];
+        bool fileChanged = before.Any(c => c.Change != EtcdChange.Unchanged && step.ConfiguredBy.Contains(c.Path));
+        bool configuredAfterStart = step.ConfiguredBy.Any(path =>
+            state.Paths.TryGetValue(path, out PathState? file) && file.ModifiedAt > found.StartedAt);
+        string reason = fileChanged ? "configuration changed"
+            : !found.IsRunning ? $"unit is {found.ActiveState} ({found.SubState})"
+            : !found.Arguments.Contains(step.Argument) ? $"running without {step.Argument}"
+            : configuredAfterStart ? "configuration is newer than the running process"
+            : found.UnitFileState == "disabled" ? "unit is disabled"
+            : "";
+        return new StepChange(step, step.Unit, null, reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted, reason);
+    }
+
+    private static StepDifference Differences(PathState found, string owner, int mode, string? sha256)
+        => (sha256 is not null && found.Sha256 != sha256 ? StepDifference.Content : StepDifference.None)
+            | (found.Owner != owner ? StepDifference.Owner : StepDifference.None)
+            | (found.Mode != mode ? StepDifference.Mode : StepDifference.None);
+
+    private static StepChange Change(HostStep step, string path, string owner, int mode, PathState found, StepDifference difference)
+    {
+        (StepDifference, string)[] reasons =
+        [
+            (StepDifference.Absent, "absent"),
+            (StepDifference.Kind, "not a regular file"),
+            (StepDifference.Content, "content differs"),
+            (StepDifference.Owner, $"owner {found.Owner}, wanted {owner}"),
+            (StepDifference.Mode, $"mode {StepChange.Octal(found.Mode)}, wanted {StepChange.Octal(mode)}"),
+        ];
+        EtcdChange change = difference switch
+        {
+            StepDifference.None => EtcdChange.Unchanged,
+            StepDifference.Absent => EtcdChange.Created,
+            _ => EtcdChange.Updated,
+        };
+        string reason = string.Join("; ", reasons.Where(r => difference.HasFlag(r.Item1)).Select(r => r.Item2));
+        return new StepChange(step, path, owner, change, reason) { Difference = difference };
+    }
+
+    private static EtcdHostException Blocked(HostState state, string path, string wanted)
+        => new("HostPathBlocked", state.Host, path, wanted) { Subject = path };
+}

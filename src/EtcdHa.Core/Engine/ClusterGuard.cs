@@ -1,0 +1,234 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>Every command that changes a member's host passes this guard first. The guard inspects all reachable hosts, also those that
+/// the command is not aimed at, and applies <see cref="SafetyRules"/>. Afterwards it keeps the command from connecting to a host of another
+/// cluster, and it checks the rules again when the command takes the hosts' locks.</summary>
+/// <param name="hosts">The command's connections.</param>
+/// <param name="newHealth">Creates a client for etcd's API.</param>
+internal sealed class ClusterGuard(
+    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<ClusterHealth> newHealth, int throttleLimit,
+    TimeProvider clock) : IHostGuard
+{
+    // A command that takes its locks this soon has not waited for a confirmation, so a second inspection would find the same.
+    private static readonly TimeSpan StillCurrent = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
+
+    private ClusterFacts _facts = null!;
+    private long _inspectedAt;
+    private bool _hasLocked;
+
+    public ChangeRequest Request => request;
+
+    /// <summary>The topology to work with. It has the cluster's ID if the cluster has been bootstrapped, also where none was
+    /// recorded.</summary>
+    public EtcdTopology Topology
+        => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
+
+    /// <summary>The members whose hosts have none of the cluster's data.</summary>
+    public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
+
+    /// <summary>Inspects the cluster and applies the rules. Changes nothing.</summary>
+    /// <exception cref="EtcdClusterException"><c>BootstrapRefused</c>, <c>LocalStateStale</c>, <c>MinorVersionChange</c>,
+    /// <c>OperationUnfinished</c>, <c>RestoreUnfinished</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>, <c>HostIdentityMismatch</c>,
+    /// <c>MemberDataMissing</c>.</exception>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        await CheckAsync(topology.Members, cancellationToken);
+        hosts.Guard = this;
+    }
+
+    /// <summary>Applies the identity rule to the host that a member is about to get.</summary>
+    /// <param name="newHosts">Connections that reach the member at its new address.</param>
+    /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
+    public async Task CheckNewHostAsync(ClusterHosts newHosts, EtcdMember member, CancellationToken cancellationToken)
+    {
+        InspectedHost? host = await newHosts.InspectAsync(member, InspectedHost.Query(topology, member), cancellationToken);
+        if ((host is null ? RefusalOf(newHosts.NameOf(member)) : HostIdentityRule.OfForeignHost(_facts, host)) is { } refusal)
+        {
+            throw refusal;
+        }
+    }
+
+    /// <summary>Completes the bookkeeping of earlier runs: records the cluster ID, and removes the working files of a finished restore.
+    /// Not for -WhatIf.</summary>
+    public async Task SettleAsync(HostRun run, CancellationToken cancellationToken)
+    {
+        if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
+        {
+            TopologyRecorder.RecordClusterId(topology, stagingPath, _facts.ClusterId!, run.Log.Warning);
+        }
+
+        if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))
+        {
+            foreach (InspectedHost host in UnfinishedRule.WithFinishedRestore(_facts))
+            {
+                HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
+                session.Begin(run);
+                await RestoreMark.RemoveFolderAsync(session, topology, cancellationToken);
+                await session.ReleaseLockAsync();
+            }
+        }
+    }
+
+    public EtcdHostException? RefusalOf(string hostName) => _foreign.GetValueOrDefault(hostName);
+
+    public async Task LockedAsync(CancellationToken cancellationToken)
+    {
+        bool isFirstLock = !_hasLocked;
+        _hasLocked = true;
+        EtcdMember[] connected = [.. topology.Members.Where(hosts.IsConnected)];
+        bool isCurrent = clock.GetElapsedTime(_inspectedAt) < StillCurrent && connected.All(m => _facts.Hosts.Any(h => h.Member == m));
+        if (isFirstLock && !isCurrent)
+        {
+            await CheckAsync(connected, cancellationToken);
+        }
+    }
+
+    private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        _facts = await InspectAsync(members, cancellationToken);
+        _inspectedAt = clock.GetTimestamp();
+        if (SafetyRules.Refusal(_facts, request) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        foreach (InspectedHost host in _facts.Hosts)
+        {
+            if (HostIdentityRule.OfForeignHost(_facts, host) is { } foreign)
+            {
+                _foreign[host.HostName] = foreign;
+                await hosts.CloseAsync(host.Member);
+            }
+        }
+    }
+
+    private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        var found = new InspectedHost?[members.Count];
+        await Parallel.ForAsync(
+            0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
+            async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
+
+        // A restore does not resolve its topology against the staging folder, because it replaces the token.
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
+        EtcdTopology known = topology with
+        {
+            ClusterId = topology.ClusterId ?? staged?.ClusterId,
+            InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
+        };
+        StagedFacts local = ReadStagingFolder() with { Topology = staged };
+        ClusterFacts facts = await WithMemberListAsync(
+            new(known, local, [.. found.OfType<InspectedHost>()], clock.GetUtcNow()), cancellationToken);
+        return facts with
+        {
+            HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken),
+            UnlistedMembers = facts.RunningClusterId is null ? await FindUnlistedMembersAsync(facts, cancellationToken) : [],
+        };
+    }
+
+    private StagedFacts ReadStagingFolder()
+    {
+        var folder = new StagingFolder(stagingPath);
+        return new(stagingPath)
+        {
+            HasCaKey = File.Exists(folder.AuthorityKeyPath),
+            IsRotatingCa = new StagedRotation(folder).Begun is not null,
+            Authority = StagedMember.ReadCertificate(folder, folder.AuthorityCertificatePath),
+            Leaves = (from member in topology.Members
+                      from name in KubeadmCertificates.LeafNames
+                      let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(member, name))
+                      where certificate is not null
+                      select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
+        };
+    }
+
+    // Only members that are seen to run are queried, so a host that is down costs no further timeout.
+    private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        EtcdTopology running = topology with
+        {
+            Members = [.. facts.Hosts.Where(h => h.Etcd.Own.Count > 0 && facts.RoleOf(h) != HostRole.Foreign).Select(h => h.Member)],
+        };
+        if (running.Members.Count == 0)
+        {
+            return facts;
+        }
+
+        await using ClusterHealth health = newHealth();
+        try
+        {
+            EtcdEndpointHealth? speaker = (await health.CheckAsync(running, cancellationToken))
+                .Where(row => row is { HasQuorum: true, ClusterId: not null })
+                .MaxBy(row => (row.ClusterId == facts.ClusterId, row.IsLeader == true));
+            IReadOnlyList<EtcdClusterMember>? list = speaker is not null && speaker.ClusterId == facts.ClusterId
+                ? await health.MembersAsync(running, speaker.Member!, cancellationToken)
+                : null;
+            return facts with { RunningClusterId = speaker?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
+        }
+        catch (EtcdCertificateException)
+        {
+            // Without a client certificate the hosts' facts must do. A command that needs etcd's API reports this error itself.
+            return facts;
+        }
+    }
+
+    // Without a quorum, the hosts' files say who the members were last. An address that is not in the topology belongs either to a host
+    // that is gone, which the operator has replaced in the topology, or to a live member that a stale topology does not know.
+    private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
+            async known => MemberUrl.Parse(known.PeerUrl)?.Host is { } address
+                && topology.Members.All(m => m.Address != address && m.DnsName != address) && await IsAliveAsync(new(address, address))
+                    ? $"{known.Name} at {known.PeerUrl}"
+                    : null));
+        return [.. found.OfType<string>()];
+
+        // The workstation may not know the host's SSH key, and the member may be stopped, so both ways are tried.
+        async Task<bool> IsAliveAsync(EtcdMember member)
+        {
+            HostEtcd? host = await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
+            await hosts.CloseAsync(member);
+            if (host is not null)
+            {
+                return host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == facts.ClusterId;
+            }
+
+            await using ClusterHealth health = newHealth();
+            try
+            {
+                // The name selects the client certificate in the staging folder.
+                EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
+                return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
+            }
+            catch (EtcdCertificateException)
+            {
+                return false;
+            }
+        }
+    }
+
+    // etcd creates its data directory before it has a quorum. The log of such a member has one entry for each initial member, and nothing
+    // else has been applied. A database that cannot be read counts as one that was in use.
+    private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(
+            host => HostDatabase.PositionAsync(hosts, host.Member, HostDatabase.PathOf(topology), cancellationToken)));
+        return positions.Any(p => p is null || p.Revision > 1 || p.Index > (ulong)topology.Members.Count);
+    }
+}

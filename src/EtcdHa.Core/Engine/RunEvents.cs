@@ -1,0 +1,17 @@
+namespace EtcdHa.Core.Engine;
+
+/// <summary>Where work on a whole cluster says what happens. Called from any thread, never with a secret.</summary>
+internal record RunEvents
+{
+    public static RunEvents Silent { get; } = new();
+    public Action<string> Verbose { get; init; } = _ => { };
+    public Action<string> Warning { get; init; } = _ => { };
+
+    /// <summary>What is being done for a member; null: for all.</summary>
+    public Action<EtcdMember?, string> Progress { get; init; } = (_, _) => { };
+
+    /// <summary>A member's host failed; the others go on.</summary>
+    public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
+
+    public Action<EtcdPlanStepResult> StepEnded { get; init; } = _ => { };
+}

@@ -1,0 +1,68 @@
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>Records a decision or a fact in both copies of a topology: the operator's file and the one in the staging folder.</summary>
+internal static class TopologyRecorder
+{
+    /// <summary>Applies one change to each copy that exists. Everything else in the copies stays as it is.</summary>
+    /// <param name="topology">The topology that the command works with.</param>
+    /// <param name="stagingPath">The staging folder, absolute.</param>
+    /// <param name="change">Sets the fields to record. It is called once for each copy.</param>
+    /// <param name="warn">Receives a warning if the operator's file cannot be updated. The cluster has changed by then, so the command
+    /// continues.</param>
+    /// <returns>The topology with the change.</returns>
+    /// <exception cref="EtcdStagingException">The staging folder cannot be written.</exception>
+    public static EtcdTopology Record(
+        EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    {
+        if (StagedTopology.Find(stagingPath) is { } staged)
+        {
+            StagedTopology.Write(change(staged), stagingPath);
+        }
+
+        RecordInFile(topology, stagingPath, change, warn);
+        return change(topology);
+    }
+
+    /// <summary>Records that the cluster has been bootstrapped. A copy that has a cluster ID already keeps it.</summary>
+    /// <inheritdoc cref="Record"/>
+    public static EtcdTopology RecordClusterId(EtcdTopology topology, string stagingPath, string clusterId, Action<string> warn)
+        => Record(topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId }, warn);
+
+    /// <summary>Records the cluster ID if a health check shows that the staging folder's first build has a quorum.</summary>
+    /// <inheritdoc cref="Record"/>
+    public static EtcdTopology RecordFirstBuild(
+        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn)
+    {
+        if (topology.ClusterId is not null || !EtcdIds.AreKnown(topology))
+        {
+            return topology;
+        }
+
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(topology));
+        return health.Any(row => row.HasQuorum == true && row.ClusterId == id) && StagedTopology.Find(stagingPath) is not null
+            ? RecordClusterId(topology, stagingPath, id, warn)
+            : topology;
+    }
+
+    /// <summary>Applies one change to the operator's file only, for a command that writes the staged copy itself.</summary>
+    /// <inheritdoc cref="Record" path="/param"/>
+    public static void RecordInFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    {
+        if (topology.Path is not { } path || path == new StagingFolder(stagingPath).TopologyPath)
+        {
+            return;
+        }
+
+        try
+        {
+            TopologyStore.Update(path, change);
+        }
+        catch (EtcdHaException e)
+        {
+            warn($"The topology file was not updated. {e.Message} Fix that, then run: {RefreshCommand.For(topology, stagingPath)}");
+        }
+    }
+}

@@ -1,0 +1,201 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Has the hosts of a cluster take backups by themselves.</summary>
+internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, ClusterHosts hosts, int throttleLimit, RunEvents events)
+{
+    private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
+
+    // A host that is down must not hold up the command for long.
+    private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
+
+    // Longer than systemd lets one take.
+    private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
+
+    /// <summary>How the backups go: one look at each host, which changes nothing.</summary>
+    /// <param name="patience">When it is cancelled, the hosts that have not answered are Unknown.</param>
+    public static async Task<EtcdBackupSchedule> LookAsync(
+        EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
+        CancellationToken patience = default)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience);
+        DateTimeOffset now = clock.GetUtcNow();
+        EtcdBackupScheduleHost[] rows = await Task.WhenAll(topology.Members.Select(async member =>
+        {
+            try
+            {
+                HostSession session = await hosts.OpenAsync(member, limit.Token);
+                return Row(member, await session.AskAsync(ScheduledBackups.Query(topology, member), limit.Token), now);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                return new EtcdBackupScheduleHost(member, EtcdBackupScheduleState.Unknown, "the host did not answer in time");
+            }
+            catch (EtcdHaException e)
+            {
+                return new EtcdBackupScheduleHost(member, EtcdBackupScheduleState.Unknown, e.Message);
+            }
+        }));
+        return new EtcdBackupSchedule { Topology = topology, Time = now, Hosts = rows };
+    }
+
+    /// <summary>Records the schedule in the topology and installs it. Hosts that changed run their backup at once, so that a failure is
+    /// seen now.</summary>
+    /// <returns>The topology with the schedule.</returns>
+    public async Task<EtcdTopology> RegisterAsync(
+        IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, CancellationToken cancellationToken)
+    {
+        EtcdTopology recorded = Record(topology, schedule);
+        await RunNowAsync(await InstallAsync(recorded, members, events, cancellationToken), events, cancellationToken);
+        return recorded;
+    }
+
+    /// <summary>Removes timer and script. The backups stay. The topology keeps its schedule until no host has a timer.</summary>
+    /// <returns>The topology afterwards.</returns>
+    public async Task<EtcdTopology> UnregisterAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        var failures = new HostFailures(events);
+        await ClusterLook.ForEachHostAsync(members, throttleLimit, failures.Events, async (member, token) =>
+        {
+            events.Progress(member, "Removing the timer");
+            HostSession session = await hosts.OpenAsync(member, token);
+            RemoteOutput answer = await session.ChangeAsync("remove the timer", BackupUnits.Remove, ShortTime, token);
+            foreach (string path in answer.ThrowIfFailed().Answer.Values("removed"))
+            {
+                events.Verbose($"{session.HostName}: {EtcdChange.Removed} {path}");
+            }
+        }, cancellationToken);
+        if (topology.BackupSchedule is null)
+        {
+            return topology;
+        }
+
+        if (failures.Count == 0 && members.Count == topology.Members.Count)
+        {
+            return Record(topology, null);
+        }
+
+        events.Warning("The topology keeps its backup schedule, because some hosts still have the timer. "
+            + "Run Unregister-EtcdBackupSchedule again.");
+        return topology;
+    }
+
+    /// <summary>Records the schedule of timers that were registered before topologies had a schedule.</summary>
+    /// <param name="members">The members whose hosts are queried. A host that does not answer is skipped.</param>
+    /// <returns>The topology with the hosts' schedule, unless it has its own or they have none.</returns>
+    public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        if (current.BackupSchedule is not null)
+        {
+            return current;
+        }
+
+        ScheduledBackups?[] found = await Task.WhenAll(
+            members.Select(m => hosts.TryAskAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
+
+        // If the hosts differ, take the schedule that deletes the fewest backups.
+        EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsOn == true).Select(host => host!.Settings)
+            .MaxBy(s => s?.KeepLast);
+        return schedule is null ? current : Record(current, schedule);
+    }
+
+    /// <summary>Updates the timers after the members changed: each host's turn depends on the list of members. Takes a backup if the hosts
+    /// have none from the last interval. A host that fails is a warning, because the change of the cluster has succeeded.</summary>
+    /// <returns>As <see cref="AdoptAsync"/>.</returns>
+    public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        current = await AdoptAsync(current, members, cancellationToken);
+        if (current.BackupSchedule is not { } schedule)
+        {
+            return current;
+        }
+
+        await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
+
+        // Only the leader's host takes backups, so the recent ones may be on the host that left.
+        using var patience = new CancellationTokenSource(QueryTime);
+        EtcdBackupSchedule status = await LookAsync(current, hosts, TimeProvider.System, cancellationToken, patience.Token);
+        if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
+        {
+            EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];
+            await RunNowAsync(reachable, FailuresAsWarnings, cancellationToken);
+        }
+
+        return current;
+    }
+
+    /// <summary>Takes the first backup of a cluster that was just built or restored. Backups of an earlier cluster do not count.</summary>
+    public Task TakeFirstBackupAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+        => RunNowAsync(members, FailuresAsWarnings, cancellationToken);
+
+    private RunEvents FailuresAsWarnings => events with
+    {
+        HostFailed = (member, error) => events.Warning(
+            $"The backup schedule could not be applied to {member}: {error.Message} Run Register-EtcdBackupSchedule to apply it."),
+    };
+
+    private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)
+        => TopologyRecorder.Record(current, stagingPath, copy => copy with { BackupSchedule = schedule }, events.Warning);
+
+    // Returns the members whose hosts changed.
+    private async Task<IReadOnlyList<EtcdMember>> InstallAsync(
+        EtcdTopology current, IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
+    {
+        ConcurrentBag<EtcdMember> changed = [];
+        var tools = new StepTools(new OperationLog(events.Verbose, events.Warning));
+        await ClusterLook.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
+        {
+            events.Progress(member, "Installing the backup timer");
+            HostSession session = await hosts.OpenAsync(member, token);
+            if (await BackupTimerInstaller.InstallAsync(session, current, member, current.BackupSchedule!, tools, token))
+            {
+                changed.Add(member);
+            }
+        }, cancellationToken);
+        return [.. changed];
+    }
+
+    // The leader's host runs first, so that the others find its backup and do not take their own.
+    private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
+    {
+        ConcurrentBag<EtcdMember> followers = [];
+        await ClusterLook.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
+        {
+            if ((await RunAsync(member, BackupUnits.RunOnLeader, token)).Answer.Value("ran") is null)
+            {
+                followers.Add(member);
+            }
+        }, cancellationToken);
+        await ClusterLook.ForEachHostAsync(
+            followers, throttleLimit, reported, (member, token) => RunAsync(member, BackupUnits.Run, token), cancellationToken);
+
+        async Task<RemoteOutput> RunAsync(EtcdMember member, string script, CancellationToken token)
+        {
+            events.Progress(member, "Taking the first backup");
+            HostSession session = await hosts.OpenAsync(member, token);
+            return (await session.RunAsync("take the first backup", script, BackupTime, token)).ThrowIfFailed();
+        }
+    }
+
+    // A time that is still to come, by a clock that was wrong, must not hide the others'.
+    private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
+    {
+        EtcdBackupScheduleState state = !found.IsOn ? EtcdBackupScheduleState.Missing
+            : found.HasFailed ? EtcdBackupScheduleState.Failing
+            : EtcdBackupScheduleState.Ok;
+        string reason = !found.IsOn ? "its timer does not run" : found.Words ?? "it has not run yet";
+        IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
+        return new EtcdBackupScheduleHost(member, state, reason)
+        {
+            Interval = found.Interval,
+            LastRun = found.LastRun,
+            LastBackup = own.OrderBy(b => b.Time > now.AddHours(1)).ThenByDescending(b => b.Time).FirstOrDefault()?.Time,
+            NextRun = found.NextRun,
+        };
+    }
+}

@@ -1,0 +1,58 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Files;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Installs the topology's backup schedule on one host: the script, the units, and a timer that runs.</summary>
+internal static class BackupTimerInstaller
+{
+    private static readonly TimeSpan EnableTime = TimeSpan.FromMinutes(1);
+
+    /// <summary>What an installation would change: one entry for each step, the timer last.</summary>
+    public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
+    {
+        IReadOnlyList<HostStep> steps = BackupUnits.Steps(topology, member, schedule);
+        HostQuery<ScheduledBackups> backups = ScheduledBackups.Query(topology, member);
+        return new("", answer => Decide(StepComparer.Compare(steps, answer.State), answer.Of(backups)))
+        {
+            Steps = steps,
+            Needs = [backups],
+        };
+    }
+
+    /// <summary>Places the files that differ and starts the timer. Takes no backup.</summary>
+    /// <returns>False when the host was up to date.</returns>
+    public static async Task<bool> InstallAsync(
+        HostSession session, EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule, StepTools tools,
+        CancellationToken cancellationToken)
+    {
+        HostQuery<IReadOnlyList<StepChange>> query = Query(topology, member, schedule);
+        HostAnswer answer = await session.AskAsync([query], cancellationToken);
+        IReadOnlyList<StepChange> changes = answer.Of(query);
+        StepChange timer = changes[^1];
+        if (timer.Change == EtcdChange.Unchanged)
+        {
+            return false;
+        }
+
+        await FilePlacement.PlaceAsync(session, [.. changes.SkipLast(1)], answer.State, tools, cancellationToken);
+        await tools.ApplyAsync([timer], EnableAsync, cancellationToken);
+        return true;
+
+        async Task EnableAsync()
+            => (await session.ChangeAsync("start the timer", BackupUnits.Enable, EnableTime, cancellationToken)).ThrowIfFailed();
+    }
+
+    private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)
+    {
+        string reason = !found.IsOn ? "the timer is not running or not enabled"
+            : files.Any(c => c.Change != EtcdChange.Unchanged) ? "its files are out of date"
+            : !found.IsLoaded ? "systemd has not loaded its files"
+            : "";
+        EtcdChange change = reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted;
+        var timer = new UnitStep(BackupUnits.Timer, [], "") { Effect = StepEffect.None };
+        return [.. files, new(timer, BackupUnits.Timer, null, change, reason)];
+    }
+}

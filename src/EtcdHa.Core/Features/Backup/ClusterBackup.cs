@@ -1,0 +1,334 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Takes a backup of a running cluster: its data, proven, and what it can be built from again. Changes nothing on the
+/// hosts.</summary>
+/// <param name="sources">The members whose data may be taken.</param>
+internal sealed class ClusterBackup(
+    EtcdTopology topology, IReadOnlyList<EtcdMember> sources, ClusterHosts hosts, IClusterHealth health, int throttleLimit,
+    RunEvents events, TimeProvider clock)
+{
+    private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
+
+    /// <summary>Takes it, whole or not at all.</summary>
+    /// <param name="path">Absolute: the snapshot's file, which ends in <c>.db</c>, or a folder, where it gets a name.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>: of the last member that was
+    /// asked.</exception>
+    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
+    {
+        if (IsFile(path))
+        {
+            RequireFree(new BackupFiles(path));
+        }
+
+        ClusterView view = await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        EtcdQuorumMember[] order = Order(view);
+        return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Brings the newest backups that hosts took by themselves, each as if it had been taken here; also where no etcd answers any
+    /// more. Those that are there already stay as they are; one that fails is told, and the others come.</summary>
+    /// <param name="folder">Absolute.</param>
+    /// <param name="count">How many that are whole.</param>
+    /// <param name="brought">Given each, the newest first.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdScheduledBackupMissing</c>: no host has any.</exception>
+    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    public async Task BringAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
+    {
+        var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
+        await ClusterLook.ForEachHostAsync(sources, throttleLimit, events, async (member, token) =>
+        {
+            HostSession session = await hosts.OpenAsync(member, token);
+            found.Add((member, await session.AskAsync(ScheduledBackups.Query(topology, member), token)));
+        }, cancellationToken);
+
+        // A time may come from a clock that was wrong, or from a member that the others had left behind: a cluster's latest data has the
+        // highest revision. Hosts may share a folder.
+        string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
+        (EtcdMember Member, ScheduledBackup Backup)[] newest =
+        [
+            .. found.SelectMany(f => f.Host.Backups, (f, backup) => (f.Member, Backup: backup)).DistinctBy(f => f.Backup.Path)
+                .GroupBy(f => f.Backup.ClusterId)
+                .OrderByDescending(g => g.Key == current).ThenByDescending(g => g.Max(f => f.Backup.Time))
+                .SelectMany(g => g.OrderByDescending(f => f.Backup.Revision).ThenByDescending(f => f.Backup.Time)),
+        ];
+        if (newest.Length == 0)
+        {
+            throw new EtcdClusterException("EtcdScheduledBackupMissing", string.Join(", ", sources)) { Subject = topology };
+        }
+
+        // After a restore by hand revisions begin anew: the last backup comes in any case.
+        DateTimeOffset soon = clock.GetUtcNow().AddHours(1);
+        ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
+            .Where(b => b.Time < soon).MaxBy(b => b.Time);
+        IReadOnlyList<EtcdBackup> there = Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [];
+        ClusterView? view = null;
+        int good = 0;
+        void Tell(EtcdBackup backup)
+        {
+            good += backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? 1 : 0;
+            brought(backup);
+        }
+
+        foreach ((EtcdMember member, ScheduledBackup backup) in newest)
+        {
+            if (good >= count && backup != last)
+            {
+                continue;
+            }
+
+            if (there.FirstOrDefault(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b)) is { } known)
+            {
+                events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
+                Tell(known);
+                continue;
+            }
+
+            if (current is not null && backup.ClusterId != current)
+            {
+                events.Warning($"{backup.Path} of {member} has the data of another cluster, {backup.ClusterId}. What lies beside it here "
+                    + $"is of the one that its host has now, {current}.");
+            }
+
+            view ??= await LookAsync(cancellationToken);
+            EtcdBackup copy;
+            try
+            {
+                copy = await WriteAsync(folder, part => FetchAsync(view, member, backup, part, cancellationToken), cancellationToken);
+            }
+            catch (EtcdHaException e) when (e is not EtcdStagingException)
+            {
+                events.HostFailed(member, e);
+                continue;
+            }
+
+            Tell(copy);
+        }
+
+        static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
+    }
+
+    // Without any client's certificate left nobody can be asked, and the backups are there all the same.
+    private async Task<ClusterView> LookAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        }
+        catch (EtcdCertificateException e)
+        {
+            events.Warning(e.Message);
+            return new ClusterView
+            {
+                Quorum = new EtcdQuorum { Topology = topology, Members = [], IsListKnown = false },
+                Hosts = new Dictionary<string, HostEtcd>(),
+            };
+        }
+    }
+
+    private static bool IsFile(string path) => path.EndsWith(BackupFiles.SnapshotExtension, StringComparison.Ordinal);
+
+    private async Task<EtcdBackup> WriteAsync(
+        string path, Func<string, Task<EtcdBackup>> save, CancellationToken cancellationToken)
+    {
+        bool isFile = IsFile(path);
+        string folder = isFile ? Path.GetDirectoryName(path)! : path;
+        string part = BackupFiles.NewPart(folder);
+        try
+        {
+            StagingFiles.CreatePrivateFolder(part);
+            Task<HostFiles> looking = LookAtHostsAsync(cancellationToken);
+            Task<EtcdBackup> saving = save(part);
+            await Task.WhenAll(looking, saving);
+            (EtcdBackup backup, HostFiles found) = (await saving, await looking);
+            backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
+            BackupFiles files = isFile ? new(path) : BackupFiles.NewIn(folder, backup);
+            BackupFiles.Describe(part, backup, found.Authority, found.Manifests);
+            RequireFree(files);
+            Directory.Move(part, files.Folder);
+            part = files.Folder;
+            File.Move(Path.Combine(part, SnapshotName), files.SnapshotPath);
+            part = "";
+            return files.Read()!;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(path, e);
+        }
+        finally
+        {
+            if (Directory.Exists(part))
+            {
+                Directory.Delete(part, recursive: true);
+            }
+        }
+    }
+
+    // The leader has what was committed last. Who serves was asked for a linearizable read just now, and is as good.
+    private EtcdQuorumMember[] Order(ClusterView view)
+    {
+        EtcdQuorumMember[] able =
+        [
+            .. view.Quorum.Members.Where(m => m.Health?.MemberId is not null && sources.Any(s => s.Name == m.Member?.Name))
+                .OrderByDescending(m => m.Service == EtcdMemberService.Serving).ThenByDescending(m => m.IsLeader)
+                .ThenByDescending(m => m.Health?.RaftAppliedIndex),
+        ];
+        if (able.Length == 0)
+        {
+            string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("it does not answer"));
+            throw new EtcdClusterException("EtcdSnapshotFailed", string.Join(", ", sources), why) { Subject = topology };
+        }
+
+        foreach (string alarm in view.Alarms)
+        {
+            events.Warning($"The alarm {alarm} is raised. It is in the backup too, and so in a cluster that is restored from it.");
+        }
+
+        return able;
+    }
+
+    private async Task<EtcdBackup> SaveAsync(
+        ClusterView view, EtcdQuorumMember[] order, string folder, CancellationToken cancellationToken)
+    {
+        string path = Path.Combine(folder, SnapshotName);
+        for (int i = 0; ; i++)
+        {
+            EtcdMember member = order[i].Member!;
+            DateTimeOffset time = clock.GetUtcNow();
+            if (order[i].Service != EtcdMemberService.Serving)
+            {
+                events.Warning($"{member} has no quorum behind it: its data is old where the others went on without it.");
+            }
+
+            try
+            {
+                void Tell(long came, long all) => events.Progress(
+                    member, came < all ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(all)}" : "Checking the snapshot");
+                EtcdSnapshot saved = await SnapshotDownload.SaveAsync(health, topology, member, path, Tell, cancellationToken);
+                EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
+                bool isDifferent = snapshot.LiveProof == EtcdSnapshotProof.Different;
+
+                // Who does not serve may have old data, which is better than damaged data only. Of two that differ nobody can tell which is
+                // right: then it is the leader's.
+                bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
+                if (i + 1 < order.Length
+                    && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].Service == EtcdMemberService.Serving)))
+                {
+                    File.Delete(path);
+                    continue;
+                }
+
+                return Backup(member, time, view.Quorum.ClusterId ?? order[i].Health?.ClusterId, snapshot);
+            }
+            catch (Exception e) when (e is EtcdClusterException or EtcdSshException && i + 1 < order.Length)
+            {
+                events.Warning($"{e.Message} {order[i + 1].Member} is asked.");
+            }
+        }
+    }
+
+    private async Task<EtcdBackup> FetchAsync(
+        ClusterView view, EtcdMember member, ScheduledBackup backup, string folder, CancellationToken cancellationToken)
+    {
+        string path = Path.Combine(folder, SnapshotName);
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        RestoreFile source = await RestoreFile.OfAsync(session, backup.Path, cancellationToken);
+        void Tell(long came) => events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
+        await SnapshotFile.WriteAsync(path, file => source.DownloadAsync(file, Tell, cancellationToken), _ => Task.CompletedTask);
+        events.Progress(member, "Checking the snapshot");
+        EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotProof.Read(path, cancellationToken), cancellationToken);
+        return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
+            : throw new EtcdClusterException("EtcdSnapshotDamaged", member, "it does not have the checksum that it has there");
+    }
+
+    private async Task<EtcdSnapshot> CheckAsync(
+        ClusterView view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
+    {
+        EtcdSnapshot snapshot = await SnapshotProof.CompareAsync(health, view, read, events.Warning, cancellationToken);
+        if (snapshot.LiveProof == EtcdSnapshotProof.Different)
+        {
+            events.Warning($"Members do not have the data of {member}, or not the same: a backup of it does not count as verified.");
+        }
+
+        if (snapshot.Findings is [{ } damage, ..])
+        {
+            events.Warning($"The data of {member} is damaged: {damage}.");
+        }
+
+        return snapshot;
+    }
+
+    private EtcdBackup Backup(EtcdMember source, DateTimeOffset time, string? clusterId, EtcdSnapshot snapshot) => new()
+    {
+        Path = SnapshotName,
+        Cluster = topology.ToString(),
+        ClusterId = clusterId,
+        Time = time,
+        Source = source.Name,
+        Snapshot = snapshot with { Path = SnapshotName },
+        Topology = topology,
+    };
+
+    // A host that is down must not keep the data from being saved.
+    private async Task<HostFiles> LookAtHostsAsync(CancellationToken cancellationToken)
+    {
+        string authorityPath = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityName + ".crt");
+        var found = new HostFiles();
+        RunEvents told = events with
+        {
+            HostFailed = (member, error) => events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
+        };
+        await ClusterLook.ForEachHostAsync(topology.Members, throttleLimit, told, async (member, token) =>
+        {
+            HostSession session = await hosts.OpenAsync(member, token);
+            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.ManifestPath, authorityPath]);
+            HostAnswer answer = await session.AskAsync([texts, KubeletFacts.Query], token);
+            if (answer.Of(texts).TryGetValue(authorityPath, out string? authority))
+            {
+                found.Authority = authority;
+            }
+
+            if (answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
+            {
+                found.Manifests[member.Name] = manifest;
+                if (ManifestDifference.ImageOf(manifest) is { } image)
+                {
+                    string? digest = (await ImagePuller.DigestAsync(session, image, answer.Of(KubeletFacts.Query), token))?.Digest;
+                    found.Images[member.Name] = new EtcdBackupImage(member.Name, image, digest);
+                }
+            }
+        }, cancellationToken);
+        return found;
+    }
+
+    private static void RequireFree(BackupFiles files)
+    {
+        if (files.Exist)
+        {
+            throw Unwritable(files.SnapshotPath, new IOException("there is a backup already"));
+        }
+    }
+
+    private static EtcdStagingException Unwritable(string path, Exception e)
+        => new(e, "EtcdSnapshotUnwritable", path, e.Message) { Subject = path };
+
+    private sealed class HostFiles
+    {
+        public string? Authority { get; set; }
+        public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
+        public ConcurrentDictionary<string, EtcdBackupImage> Images { get; } = new(StringComparer.Ordinal);
+    }
+}

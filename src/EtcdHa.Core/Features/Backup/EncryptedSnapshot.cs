@@ -1,0 +1,179 @@
+using System.Security;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Org.BouncyCastle.Cms;
+using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Crypto.Parameters;
+using Org.BouncyCastle.OpenSsl;
+using Org.BouncyCastle.Security;
+using Org.BouncyCastle.Security.Certificates;
+using Org.BouncyCastle.X509;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Snapshots that only the holder of a private key can read: CMS EnvelopedData (RFC 5652) with AES-256, as <c>openssl cms</c>
+/// reads and writes it. They pass through, whatever their size. Nothing in them tells who wrote them.</summary>
+internal static class EncryptedSnapshot
+{
+    private const int BufferBytes = 1024 * 1024;
+
+    /// <summary>Encrypts a snapshot, whole or not at all.</summary>
+    /// <param name="target">A path where nothing is yet.</param>
+    /// <param name="certificatePaths">PEM or DER; each one's key can read the file.</param>
+    /// <param name="progress">Told the bytes that were read.</param>
+    /// <exception cref="EtcdCertificateException"><c>RecipientUnusable</c>: no certificate, or none with an RSA key.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
+    public static async Task EncryptAsync(
+        string path, string target, IEnumerable<string> certificatePaths, Action<long> progress, CancellationToken cancellationToken)
+    {
+        var generator = new CmsEnvelopedDataStreamGenerator();
+        generator.SetBufferSize(BufferBytes);
+        foreach (X509Certificate recipient in certificatePaths.Select(ReadRecipient))
+        {
+            generator.AddKeyTransRecipient("RSA/NONE/OAEPWithSHA256AndMGF1Padding", recipient);
+        }
+
+        RequireWhole(path, path, cancellationToken);
+        await SnapshotFile.WriteAsync(
+            target,
+            async file =>
+            {
+                await using FileStream plain = File.OpenRead(path);
+                await using Stream encrypted = generator.Open(file, CmsEnvelopedGenerator.Aes256Cbc);
+                await CopyAsync(plain, encrypted, progress, cancellationToken);
+            },
+            _ => Task.CompletedTask);
+        var backup = new BackupFiles(path);
+        if (target == backup.EncryptedPath)
+        {
+            backup.RecordEncrypted();
+        }
+    }
+
+    /// <summary>Decrypts a snapshot, whole or not at all: the format does not tell whether it was damaged, the snapshot does.</summary>
+    /// <param name="target">A path where nothing is yet.</param>
+    /// <param name="keyPath">The private key, PEM.</param>
+    /// <param name="passphrase">Of an encrypted key; null: none.</param>
+    /// <param name="progress">Told the bytes that were written.</param>
+    /// <exception cref="EtcdCertificateException"><c>RecipientKeyUnusable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotNotDecrypted</c>: it is no such file, or not for this key;
+    /// <c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
+    public static Task DecryptAsync(
+        string path, string target, string keyPath, SecureString? passphrase, Action<long> progress, CancellationToken cancellationToken)
+    {
+        AsymmetricKeyParameter key = ReadKey(keyPath, passphrase);
+        return SnapshotFile.WriteAsync(
+            target,
+            async file =>
+            {
+                await using FileStream encrypted = File.OpenRead(path);
+                Stream plain = Open(encrypted, path, key);
+                try
+                {
+                    await CopyAsync(plain, file, progress, cancellationToken);
+                }
+                catch (Exception e) when (e is EndOfStreamException or CryptoException)
+                {
+                    throw new EtcdStagingException(e, "SnapshotNotDecrypted", path, "it is cut or damaged") { Subject = path };
+                }
+            },
+            part =>
+            {
+                RequireWhole(part, path, cancellationToken);
+                return Task.CompletedTask;
+            });
+    }
+
+    private static X509Certificate ReadRecipient(string path)
+    {
+        try
+        {
+            X509Certificate certificate = new X509CertificateParser().ReadCertificate(File.ReadAllBytes(path))
+                ?? throw new CertificateException("there is no certificate in it");
+            return certificate.GetPublicKey() is RsaKeyParameters
+                ? certificate : throw new CertificateException("its key is not RSA, which alone can decrypt");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException)
+        {
+            throw new EtcdCertificateException(e, "RecipientUnusable", path, e.Message) { Subject = path };
+        }
+    }
+
+    private static AsymmetricKeyParameter ReadKey(string path, SecureString? passphrase)
+    {
+        try
+        {
+            using StreamReader text = File.OpenText(path);
+            using var pem = new PemReader(text, new Passphrase(passphrase));
+            while (pem.ReadObject() is { } found)
+            {
+                if (found is AsymmetricCipherKeyPair or AsymmetricKeyParameter { IsPrivate: true })
+                {
+                    return found is AsymmetricCipherKeyPair pair ? pair.Private : (AsymmetricKeyParameter)found;
+                }
+            }
+
+            throw new EtcdCertificateException("RecipientKeyUnusable", path, "there is no private key in PEM in it") { Subject = path };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
+        {
+            // The parser's own text is left out: it may quote the file.
+            throw new EtcdCertificateException(e, "RecipientKeyUnusable", path, "it cannot be read, or not with this passphrase")
+            {
+                Subject = path,
+            };
+        }
+    }
+
+    private static Stream Open(FileStream encrypted, string path, AsymmetricKeyParameter key)
+    {
+        try
+        {
+            return new CmsEnvelopedDataParser(encrypted).GetRecipientInfos().GetRecipients().Select(r => Open(r, key))
+                .FirstOrDefault(c => c is not null)?.ContentStream ?? throw new CmsException("it is encrypted to other keys");
+        }
+        catch (Exception e) when (e is CmsException or IOException or ArgumentException or InvalidCastException)
+        {
+            string why = e is CmsException ? e.Message : "it is no file that Protect-EtcdSnapshot or openssl cms encrypted";
+            throw new EtcdStagingException(e, "SnapshotNotDecrypted", path, why) { Subject = path };
+        }
+    }
+
+    private static CmsTypedStream? Open(RecipientInformation recipient, AsymmetricKeyParameter key)
+    {
+        try
+        {
+            return recipient is KeyTransRecipientInformation ? recipient.GetContentStream(key) : null;
+        }
+        catch (CmsException)
+        {
+            return null;
+        }
+    }
+
+    private static void RequireWhole(string path, string name, CancellationToken cancellationToken)
+    {
+        using FileStream file = File.OpenRead(path);
+        if (SnapshotReader.Read(file, path, cancellationToken) is { Integrity: EtcdSnapshotIntegrity.Invalid } snapshot)
+        {
+            throw new EtcdStagingException("SnapshotInvalid", name, string.Join("; ", snapshot.Findings)) { Subject = name };
+        }
+    }
+
+    private static async Task CopyAsync(Stream from, Stream to, Action<long> progress, CancellationToken cancellationToken)
+    {
+        byte[] buffer = new byte[BufferBytes];
+        long done = 0;
+        while (await from.ReadAsync(buffer, cancellationToken) is > 0 and int read)
+        {
+            await to.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
+            progress(done += read);
+        }
+    }
+
+    private sealed class Passphrase(SecureString? secret) : IPasswordFinder
+    {
+        // The reader clears it.
+        public char[]? GetPassword() => secret is null ? null : SecretText.Use(secret, text => text.ToCharArray());
+    }
+}

@@ -1,0 +1,43 @@
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Writes a snapshot as a file that only its owner can read, whole or not at all.</summary>
+internal static class SnapshotFile
+{
+    /// <param name="path">A path where nothing is yet, in a folder that is there.</param>
+    /// <param name="write">Writes it.</param>
+    /// <param name="check">Given the path of what was written; throws where that is not to be kept.</param>
+    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    public static async Task WriteAsync(string path, Func<Stream, Task> write, Func<string, Task> check)
+    {
+        string part = $"{path}.{Guid.NewGuid():N}.part";
+        try
+        {
+            if (File.Exists(path))
+            {
+                throw new IOException("there is a file already");
+            }
+
+            try
+            {
+                await using (FileStream file = StagingFiles.CreatePrivate(part))
+                {
+                    await write(file);
+                    file.Flush(flushToDisk: true);
+                }
+
+                await check(part);
+                File.Move(part, path);
+            }
+            finally
+            {
+                File.Delete(part);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdStagingException(e, "EtcdSnapshotUnwritable", path, e.Message) { Subject = path };
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.CaRotation;
+
+/// <summary>The API servers during a CA rotation. An API server reads the etcd CA file only when it starts.</summary>
+/// <param name="hosts">The control plane hosts, inspected.</param>
+internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, TimeSpan timeout, RunEvents events, TimeProvider clock)
+{
+    private ApiServerHost[] Restartable => [.. hosts.Where(host => host.RestartObstacle is null)];
+
+    private ApiServerRollout Rollout => new([.. hosts.Where(host => host.Exists)], timeout, clock);
+
+    /// <summary>The end of the confirmation of a run that restarts the API servers.</summary>
+    public string Effect => Rollout.EffectOf(Restartable);
+
+    /// <summary>Warns about API servers at which the rotation would stop, before it changes anything.</summary>
+    /// <param name="isEtcdHealthy">False if no API server can be expected to be ready.</param>
+    public async Task WarnAsync(bool isEtcdHealthy, CancellationToken cancellationToken)
+    {
+        foreach (ApiServerHost host in hosts.Where(host => host.Exists))
+        {
+            if (host is { RestartObstacle: { } obstacle, Found.Processes.Count: > 0 })
+            {
+                events.Warning($"{host.HostName}: the API server cannot be restarted automatically, because {obstacle}. "
+                    + $"The rotation will stop when you need to restart it{Rollout.OutageNotice}.");
+            }
+            else if (host.RestartObstacle is { } reason)
+            {
+                events.Warning($"{host.HostName}: the API server is not running, and the rotation cannot start it, because {reason}.");
+            }
+            else if (isEtcdHealthy && await host.IsReadyAsync(cancellationToken) == false)
+            {
+                events.Warning($"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
+                    + "will stop before the new CA signs certificates. Repair the API server first.");
+            }
+        }
+    }
+
+    /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
+    /// API server that an interrupted run has restarted is only verified.</summary>
+    /// <exception cref="EtcdHostException">Those of <see cref="ApiServerHost.RestartAsync"/>, and <c>ApiServerLastReady</c>.</exception>
+    public async Task RestartAsync(string caFile, CancellationToken cancellationToken)
+    {
+        HashSet<ApiServerHost> due = [];
+        foreach (ApiServerHost host in hosts)
+        {
+            await host.InspectAsync(cancellationToken);
+            if (await IsStaleAsync(host, caFile, cancellationToken))
+            {
+                host.RequireRestartable();
+                due.Add(host);
+            }
+        }
+
+        await Rollout.RunAsync(Restartable, IsDue, ApplyAsync, cancellationToken);
+
+        bool IsDue(ApiServerHost host) => due.Contains(host) || host.Found.Processes.Count == 0;
+
+        Task ApplyAsync(ApiServerHost host)
+            => IsDue(host) ? RestartAsync(host, cancellationToken) : host.RequireReadyAsync([], cancellationToken);
+    }
+
+    private static Task<bool> IsStaleAsync(ApiServerHost host, string caFile, CancellationToken cancellationToken)
+        => host.Session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, caFile), cancellationToken);
+
+    private Task<EtcdStepResult[]> RestartAsync(ApiServerHost host, CancellationToken cancellationToken)
+    {
+        events.Progress(null, $"Restarting the API server on {host.HostName}");
+        return host.RestartAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,428 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Certificates;
+
+/// <summary>
+/// Renews the leaf certificates of members that run, without a restart: etcd reads its files anew for each connection. New keys and
+/// certificates are made in the staging folder, come to the host together, and are proven there by what the member serves. Disposing it
+/// takes the keys out of a staging folder that had none.
+/// </summary>
+/// <param name="topology">Says names, key algorithm and validity of what is made.</param>
+/// <param name="hosts">The connections; the run that changes the hosts has begun before <see cref="RenewAsync"/>.</param>
+/// <param name="served">Reads what members serve.</param>
+/// <param name="probe">Asks members as a client.</param>
+internal sealed class CertificateRenewal(
+    EtcdTopology topology, string stagingPath, ClusterHosts hosts, ServedCertificates served, HealthProbe probe, RenewalSettings settings,
+    OperationLog log, TimeProvider clock) : IDisposable
+{
+    private readonly StagingFolder _folder = new(stagingPath);
+    private readonly ConcurrentBag<EtcdMember> _placed = [];
+
+    // One of them may have its keys here, left by a renewal that was interrupted.
+    private readonly bool _hadNoKeys = topology.Members.Any(new StagingFolder(stagingPath).KeysWereRemoved);
+
+    /// <summary>Looks at members and their hosts, and refuses what could not end well. Touches nothing.</summary>
+    /// <param name="names">kubeadm's base names of the certificates in question.</param>
+    /// <param name="within">Renews only those that end within this time, or are not right; null: all.</param>
+    /// <param name="events">Told of each host that cannot be reached or is refused.</param>
+    /// <param name="mustSign">False: it does not matter yet whether the CA's key is here.</param>
+    /// <returns>One a member; fewer when a host failed: then none should be touched.</returns>
+    /// <exception cref="EtcdCertificateException">The CA has expired, cannot be one, or its key is missing.</exception>
+    public async Task<IReadOnlyList<MemberRenewal>> LookAsync(
+        IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, RunEvents events,
+        CancellationToken cancellationToken, bool mustSign = true)
+    {
+        StagedAuthority.Pair authority = _folder.Authority.ReadPair(clock.GetUtcNow());
+        if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalAuthority(m)) is { } unsigned)
+        {
+            throw new EtcdCertificateException(
+                "CertificateAuthorityKeyMissing", _folder.AuthorityKeyPath, unsigned.Name, string.Join(", ", names));
+        }
+
+        var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
+        await ClusterLook.ForEachHostAsync(members, settings.ThrottleLimit, events, async (member, token) =>
+        {
+            events.Progress(member, "Looking");
+            found[member.Name] = await LookAsync(member, authority, names, within, token);
+        }, cancellationToken);
+        return [.. members.Where(m => found.ContainsKey(m.Name)).Select(m => found[m.Name])];
+    }
+
+    /// <summary>Renews members one after the other. After one that fails no other is touched.</summary>
+    /// <param name="renewed">Told of each certificate that was proven.</param>
+    /// <param name="events">Told of the member that failed, and of each that was not touched because of it.</param>
+    /// <returns>True when none failed.</returns>
+    public async Task<bool> RenewAllAsync(
+        IReadOnlyList<MemberRenewal> renewals, Action<EtcdCertificateRenewal> renewed, RunEvents events,
+        CancellationToken cancellationToken)
+    {
+        for (int i = 0; i < renewals.Count; i++)
+        {
+            EtcdMember member = renewals[i].Member;
+            if (!await HostWork.TryAsync(member, events.HostFailed, (_, token) => RenewOneAsync(renewals[i], token), cancellationToken))
+            {
+                foreach (EtcdMember other in renewals.Skip(i + 1).Select(r => r.Member))
+                {
+                    events.HostFailed(other, new EtcdClusterException("MemberNotDisturbed", other, member.Name));
+                }
+
+                return false;
+            }
+        }
+
+        return true;
+
+        async Task RenewOneAsync(MemberRenewal renewal, CancellationToken token)
+        {
+            events.Progress(renewal.Member, "Renewing certificates");
+            (await RenewAsync(renewal, token)).ToList().ForEach(renewed);
+        }
+    }
+
+    /// <summary>Makes new keys and requests for a member whose CA's key is elsewhere; those that wait for their certificates
+    /// stay.</summary>
+    public Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal renewal, CancellationToken cancellationToken)
+    {
+        StageTopology(renewal.Member);
+        StagedRequests requests = _folder.Requests(topology, renewal.Member);
+        return _folder.MissingCertificates(renewal.Member).Count > 0
+            ? requests.EnsureAsync(CertificateReplacement.Wrong, cancellationToken)
+            : requests.RenewAsync(renewal.Names, cancellationToken);
+    }
+
+    /// <summary>Renews one member's certificates, and comes back when it serves them, takes their client, and every member that served
+    /// before still does.</summary>
+    /// <returns>One row a certificate.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateNotServed</c>: another process answers than one that reads the
+    /// files.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RenewalNotProven</c>.</exception>
+    public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(MemberRenewal renewal, CancellationToken cancellationToken)
+    {
+        EtcdMember member = renewal.Member;
+        await MakeAsync(renewal, cancellationToken);
+        Dictionary<string, CertificateDocument> made = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
+        using EtcdClientCredentials client = ClientOf(renewal);
+        var access = new EtcdAccess(client, settings.AnswerTime);
+        IReadOnlyList<EtcdEndpointHealth> before = await probe.CheckAllAsync(topology, access, cancellationToken);
+
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        if (renewal.Names.Contains(KubeadmCertificates.PeerName))
+        {
+            await RequirePeersAsync(member, cancellationToken);
+        }
+
+        log.Verbose($"{member}: placing its new certificates");
+        await PlaceAsync(session, renewal, cancellationToken);
+        IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
+        if (renewal.IsEtcdRunning)
+        {
+            shown = await ProveAsync(member, made, access, before, cancellationToken);
+            log.Verbose($"{member}: serves its new certificates");
+        }
+        else
+        {
+            log.Warning($"{member}: the new certificates are in place. No etcd runs there that could show them.");
+
+            // The old certificates may be why etcd kept crashing.
+            await new CrashBackOff(topology, hosts, log, clock).ClearAsync(member, cancellationToken);
+        }
+
+        return [.. made.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
+    }
+
+    /// <summary>Renews one member's certificates where nothing can be proven: nobody gets through to its etcd before it is
+    /// restarted.</summary>
+    public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
+    {
+        await MakeAsync(renewal, cancellationToken);
+        await PlaceAsync(await hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
+    }
+
+    /// <summary>Takes the keys of members that have them on their hosts out of a folder that had none.</summary>
+    public void Dispose()
+    {
+        foreach (EtcdMember member in _hadNoKeys ? _placed.Distinct() : [])
+        {
+            KubeadmCertificates.LeafNames.ToList().ForEach(name => _folder.Files.Delete(_folder.KeyPath(member, name)));
+        }
+    }
+
+    private async Task<MemberRenewal> LookAsync(
+        EtcdMember member, StagedAuthority.Pair authority, IReadOnlyCollection<string> names, TimeSpan? within,
+        CancellationToken cancellationToken)
+    {
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        EtcdFoundCertificate place = HostCertificates.PlaceOf(session, topology, member);
+        var review = new CertificateReview(clock.GetUtcNow(), within ?? TimeSpan.Zero);
+        Task<IReadOnlyList<ShownCertificate>> shown = ShownAsync(member, cancellationToken);
+        SeenCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
+        RequirePlaces(session, member, seen);
+        RequireTrust(session, member, authority, seen);
+        EtcdFoundCertificate[] files =
+        [
+            .. MemberCertificates.Join(place, seen, await shown, review)
+                .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.AuthorityName),
+        ];
+        string[] wanted =
+            [.. KubeadmCertificates.LeafNames.Where(name => names.Contains(name) && (within is null || IsWrong(files, name)))];
+        RenewalSource source = !_folder.HasExternalAuthority(member) ? RenewalSource.Authority
+            : IsImported(member, files) ? RenewalSource.Imported
+            : RenewalSource.Requests;
+        if (source == RenewalSource.Imported)
+        {
+            wanted = [.. KubeadmCertificates.LeafNames.Where(name => IsNew(member, files, name))];
+        }
+
+        if (wanted.Contains(KubeadmCertificates.PeerName))
+        {
+            RequireSources(member, seen.Sources);
+        }
+
+        WarnOfLostNames(member, files, wanted);
+        return new MemberRenewal(member, wanted, files, seen.IsEtcdRunning) { Source = source };
+    }
+
+    private async Task MakeAsync(MemberRenewal renewal, CancellationToken cancellationToken)
+    {
+        StageTopology(renewal.Member);
+        if (renewal.Source == RenewalSource.Authority)
+        {
+            await _folder.Certificates(topology, renewal.Member, clock.GetUtcNow()).RenewAsync(renewal.Names, cancellationToken);
+        }
+    }
+
+    private void StageTopology(EtcdMember member)
+    {
+        if (settings.IsTopologyNew)
+        {
+            StagedTopology.Write(topology, stagingPath);
+            _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
+        }
+    }
+
+    private static bool IsWrong(EtcdFoundCertificate[] files, string name) => files.First(f => f.Name == name).Findings
+        .Any(f => f.State is not (EtcdCertificateState.CaEndsFirst or EtcdCertificateState.BundleLeftover));
+
+    // What was signed elsewhere is complete, right, and not on the host yet.
+    private bool IsImported(EtcdMember member, EtcdFoundCertificate[] files)
+        => _folder.Certificates(topology, member, clock.GetUtcNow()).AreRight
+            && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
+
+    // A folder that another workstation has overtaken has older ones.
+    private bool IsNew(EtcdMember member, EtcdFoundCertificate[] files, string name)
+    {
+        CertificateDocument? staged = Staged(member, name);
+        EtcdFoundCertificate there = files.First(f => f.Name == name);
+        return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
+    }
+
+    // What etcd does not read would change nothing.
+    private void RequirePlaces(HostSession session, EtcdMember member, SeenCertificates seen)
+    {
+        string[] others =
+            [.. seen.Rows.Where(r => r.Path != UnixPath.Join(topology.CertificatesDirectory, r.Name + ".crt")).Select(r => r.Path)];
+        if (others.Length > 0)
+        {
+            throw new EtcdHostException(
+                "CertificatesElsewhere", session.HostName, string.Join(", ", others), topology.CertificatesDirectory)
+            { Subject = member };
+        }
+    }
+
+    // Streams that are open live on, whatever becomes of the certificate: a peer that refuses it would show at the next start. It is
+    // dialled from the member's host, as where a peer comes from is looked at, too.
+    private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        const string Name = KubeadmCertificates.PeerName;
+        using EtcdClientCredentials peer = ClientCertificateFiles.Read(
+            _folder.AuthorityCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
+        await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
+        long start = clock.GetTimestamp();
+        EtcdMember[] refusing = [.. topology.Members.Where(m => m.Name != member.Name)];
+        while (true)
+        {
+            bool[] refused = await Task.WhenAll(refusing.Select(m => IsRefusedAsync(host, m, peer, cancellationToken)));
+            refusing = [.. refusing.Where((_, i) => refused[i])];
+            if (refusing.Length == 0)
+            {
+                return;
+            }
+
+            if (clock.GetElapsedTime(start) >= settings.ServedTime)
+            {
+                string names = string.Join(", ", refusing.Select(m => m.Name));
+                throw new EtcdCertificateException("PeerCertificateRefused", member, names) { Subject = member };
+            }
+
+            await Task.Delay(settings.Pause, clock, cancellationToken);
+        }
+    }
+
+    // One that does not answer refuses nobody.
+    private async Task<bool> IsRefusedAsync(
+        ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(settings.AnswerTime);
+        try
+        {
+            var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(topology)), host.ConnectAsync);
+            return !await EtcdConnection.IsAcceptedAsync(endpoint, peer, limit.Token);
+        }
+        catch (EtcdConnectionException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    // Every file of CAs that its etcd was told of must have the one that signs: peers may be given another than clients.
+    private void RequireTrust(HostSession session, EtcdMember member, StagedAuthority.Pair authority, SeenCertificates seen)
+    {
+        string signer = CertificateDocument.TryRead(authority.CertificatePem, out _)!.Sha256;
+        EtcdFoundCertificate[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.AuthorityName)];
+        if (CertificateDocument.ReadAll(seen.AuthorityPem).Count(ca => ca?.Sha256 == signer) < files.Length)
+        {
+            string paths = string.Join(", ", files.Select(f => f.Path));
+            throw new EtcdHostException("RenewalAuthorityDiffers", session.HostName, paths, _folder.AuthorityCertificatePath)
+            {
+                Subject = member,
+            };
+        }
+    }
+
+    // A member compares the address that a peer comes from with the peer's certificate (listener_tls.go).
+    private void RequireSources(EtcdMember member, IReadOnlyList<string> sources)
+    {
+        CertificateProfile peer = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.PeerName);
+        string missing = string.Join(", ", sources.Except(peer.AlternativeNames.Select(n => n.Value)));
+        if (missing.Length > 0)
+        {
+            throw new EtcdCertificateException("PeerSourceMissing", member, missing) { Subject = member };
+        }
+    }
+
+    private void WarnOfLostNames(EtcdMember member, EtcdFoundCertificate[] files, string[] names)
+    {
+        string lost = string.Join(", ", files.Where(f => names.Contains(f.Name)).SelectMany(f => f.SubjectAlternativeName.Except(
+            KubeadmCertificates.LeafOf(topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
+        if (lost.Length > 0)
+        {
+            log.Warning(
+                $"{member}: its certificates name {lost}, which its topology does not; the new ones will not. -AddSan keeps names.");
+        }
+    }
+
+    private CertificateDocument? Staged(EtcdMember member, string name)
+        => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
+
+    // The new client itself; where it stays as it is, it may have expired.
+    private EtcdClientCredentials ClientOf(MemberRenewal renewal)
+    {
+        const string Name = KubeadmCertificates.HealthcheckClientName;
+        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.ForTheMoment(_folder, topology, renewal.Member, Name))
+            ?? ClientCertificateFiles.Read(stagingPath, topology, renewal.Member, EtcdClientIdentity.Healthcheck);
+    }
+
+    // A key comes before its certificate; one script renames all, and nothing stops it in between.
+    private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
+    {
+        EtcdMember member = renewal.Member;
+        IReadOnlyList<StagedFile> files =
+            StagedMember.ReadFiles(_folder, member, renewal.Names.SelectMany(name => new[] { name + ".key", name + ".crt" }));
+        string? config = settings.IsTopologyNew ? _folder.ReadKubeadmConfig(member) : null;
+        HostStep[] steps =
+        [
+            .. config is null ? [] : new HostStep[] { MemberSteps.KubeadmConfig(config) },
+            .. MemberSteps.RootFiles(topology.CertificatesDirectory, files),
+        ];
+        HostState state = await session.ObserveAsync(steps, cancellationToken);
+        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(log), cancellationToken);
+        _placed.Add(member);
+    }
+
+    private async Task<IReadOnlyDictionary<string, string>> ProveAsync(
+        EtcdMember member, Dictionary<string, CertificateDocument> made, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
+        CancellationToken cancellationToken)
+    {
+        HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
+
+        // With an old server certificate that has ended nobody can ask it.
+        bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
+            || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
+        long start = clock.GetTimestamp();
+        while (true)
+        {
+            IReadOnlyList<ShownCertificate> shown = await ShownAsync(member, cancellationToken);
+            IReadOnlyList<EtcdEndpointHealth> rows = await probe.CheckAllAsync(topology, access, cancellationToken);
+            var serials = shown.Where(s => s.Pem is not null)
+                .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
+            ShownCertificate? other = shown.FirstOrDefault(
+                s => s.Pem is not null && made.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
+            string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} shows no certificate: {s.Problem}")
+                .Concat(rows.Where(r => canAnswer && r.Member!.Name == member.Name && r.MemberId is null)
+                    .Select(r => $"it does not answer: {r.Error}"))
+                .Concat(rows.Where(r => !r.Healthy && servedBefore.Contains(r.Member!.Name))
+                    .Select(r => $"{r.Member} served before and does not now: {r.Error}"))
+                .FirstOrDefault();
+            TimeSpan waited = clock.GetElapsedTime(start);
+            if (other is null && why is null)
+            {
+                return serials;
+            }
+
+            if (other is not null && waited >= settings.ServedTime)
+            {
+                throw new EtcdCertificateException(
+                    "CertificateNotServed", member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
+                { Subject = member };
+            }
+
+            if (waited >= settings.HealthTime)
+            {
+                throw new EtcdTimeoutException("RenewalNotProven", member, settings.HealthTime.TotalSeconds, why) { Subject = member };
+            }
+
+            await Task.Delay(settings.Pause, clock, cancellationToken);
+        }
+    }
+
+    private async Task<IReadOnlyList<ShownCertificate>> ShownAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(settings.AnswerTime + HealthProbe.DirectTime);
+        return await served.ReadAsync(topology, member, () => hosts.TargetOf(member), limit.Token);
+    }
+
+    private EtcdCertificateRenewal Row(
+        HostSession session, MemberRenewal renewal, string name, CertificateDocument certificate, string? servedSerial)
+    {
+        EtcdFoundCertificate old = renewal.Files.First(f => f.Name == name);
+        return new EtcdCertificateRenewal
+        {
+            Topology = topology,
+            Member = renewal.Member,
+            StagingPath = stagingPath,
+            HostName = session.HostName,
+            Name = name,
+            Path = UnixPath.Join(topology.CertificatesDirectory, name + ".crt"),
+            SerialNumber = certificate.SerialNumber,
+            NotAfter = certificate.NotAfter,
+            OldSerialNumber = old.SerialNumber,
+            OldNotAfter = old.NotAfter,
+            ServedSerialNumber = servedSerial,
+        };
+    }
+}

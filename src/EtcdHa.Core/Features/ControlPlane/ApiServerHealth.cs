@@ -1,0 +1,46 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>Asks an API server whether it is ready, which it says only while it reaches its etcd.</summary>
+internal static class ApiServerHealth
+{
+    /// <param name="connect">Connects to its host: it is asked from there, where whose certificate it shows means nothing.</param>
+    /// <param name="unauthorized">Called if the API server accepts no anonymous requests, so that its readiness is unknown.</param>
+    /// <returns>What is wrong; null: it is ready, or lets no stranger ask (401). One that has just started refuses them with 403.</returns>
+    public static async Task<string?> ProblemAsync(
+        Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(TimeSpan.FromSeconds(10));
+        try
+        {
+            await using ISshTransport host = await connect(limit.Token);
+            await using var stream = new SslStream(await EtcdConnection.DialAsync(new(url, host.ConnectAsync), limit.Token));
+            var options = new SslClientAuthenticationOptions
+            {
+                TargetHost = url.IdnHost,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+            };
+            await stream.AuthenticateAsClientAsync(options, limit.Token);
+            await stream.WriteAsync("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8.ToArray(), limit.Token);
+            using var reader = new StreamReader(stream);
+            string? answer = await reader.ReadLineAsync(limit.Token);
+            string? status = answer?.Split(' ').ElementAtOrDefault(1);
+            if (status == "401")
+            {
+                unauthorized?.Invoke();
+            }
+
+            return status is "200" or "401" ? null : $"/readyz answers {answer ?? "nothing"}";
+        }
+        catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or AuthenticationException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            return $"{url.GetLeftPart(UriPartial.Authority)} does not answer: {e.Message}";
+        }
+    }
+}

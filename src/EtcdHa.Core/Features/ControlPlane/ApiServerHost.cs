@@ -1,0 +1,197 @@
+using System.Globalization;
+using System.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>
+/// Restarts and verifies the API server of one control plane host. A restart is a single atomic replacement of the manifest, and the
+/// kubelet does the rest. So the host always has a manifest, even if the workstation dies. The changed manifest is a new pod, which does
+/// not inherit the crash back-off of the old pod.
+/// </summary>
+/// <param name="connect">Opens another connection to the host, for the readiness check.</param>
+/// <param name="timeout">The time that the API server has to become ready.</param>
+internal sealed class ApiServerHost(
+    HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
+    : IApiServer
+{
+    // A kubelet starts a changed static pod within a few seconds of the old pod's exit.
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KubeletRestartTime = TimeSpan.FromSeconds(60);
+
+    private HostApiServer? _found;
+
+    public HostSession Session => session;
+
+    public string HostName => session.HostName;
+
+    /// <summary>The result of the last inspection.</summary>
+    public HostApiServer Found
+    {
+        get => _found ?? throw new InvalidOperationException($"{HostName} has not been inspected.");
+        set => _found = value;
+    }
+
+    /// <summary>False for a host without an API server, for example before <c>kubeadm init</c>.</summary>
+    public bool Exists => Found.Text.Length > 0 || Found.Processes.Count > 0;
+
+    /// <summary>Why the API server cannot be restarted through its manifest; null if it can.</summary>
+    public string? RestartObstacle => Found.Manifest is null ? $"it is not a static pod in {HostApiServer.Path}"
+        : Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null
+            ? $"{HostApiServer.Path} is not a regular file in kubeadm's format"
+        : !Found.IsKubeletRunning ? "the kubelet is not running"
+        : null;
+
+    public async Task InspectAsync(CancellationToken cancellationToken)
+        => Found = await session.AskAsync(HostApiServer.Query, cancellationToken);
+
+    public async Task<bool?> IsReadyAsync(CancellationToken cancellationToken)
+    {
+        bool isConnected = false;
+        string? problem = await ApiServerHealth.ProblemAsync(ConnectAsync, UrlOf(Found.Manifest), cancellationToken);
+        return isConnected ? problem is null : null;
+
+        async Task<ISshTransport> ConnectAsync(CancellationToken token)
+        {
+            ISshTransport transport = await connect(token);
+            isConnected = true;
+            return transport;
+        }
+    }
+
+    /// <exception cref="EtcdHostException"><c>ApiServerNotRestarted</c>.</exception>
+    public void RequireRestartable()
+    {
+        if (RestartObstacle is { } obstacle)
+        {
+            throw new EtcdHostException("ApiServerNotRestarted", HostName, obstacle) { Subject = HostName };
+        }
+    }
+
+    /// <summary>Restarts the API server and waits until the new process is ready.</summary>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotRestarted</c>, <c>ApiServerManifestChanged</c>,
+    /// <c>ApiServerNotBack</c>.</exception>
+    public async Task<EtcdStepResult[]> RestartAsync(CancellationToken cancellationToken)
+    {
+        await InspectAsync(cancellationToken);
+        RequireRestartable();
+        string restarted = RestartedPod.Annotate(Found.Text, clock.GetUtcNow())!;
+        EtcdStepResult[] steps = await ReplaceManifestAsync(Found.Text, restarted, keepsCopy: false, cancellationToken);
+        await RequireReadyAsync(Found.Processes, cancellationToken);
+        return [.. steps.Select(step => step with { Change = EtcdChange.Restarted, Reason = $"set {RestartedPod.Annotation}" })];
+    }
+
+    /// <summary>Waits until the API server is ready with the manifest that was found.</summary>
+    /// <param name="old">Processes that must have exited.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotBack</c>.</exception>
+    public async Task RequireReadyAsync(IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
+    {
+        if (await WaitAsync(Found.Manifest!.Servers, old, cancellationToken) is { } why)
+        {
+            throw NotBack(why);
+        }
+    }
+
+    public EtcdHostException NotBack(string why) => new("ApiServerNotBack", HostName, timeout.TotalSeconds, why) { Subject = HostName };
+
+    /// <param name="keepsCopy">True keeps the old manifest. The copy is outside the folder, because the kubelet would run it too.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerManifestChanged</c>.</exception>
+    public async Task<EtcdStepResult[]> ReplaceManifestAsync(string old, string text, bool keepsCopy, CancellationToken cancellationToken)
+    {
+        string outside = UnixPath.Parent(EtcdTopology.DefaultManifestDirectory);
+        var step = new FileStep(HostApiServer.Path, Encoding.UTF8.GetBytes(text), Found.File.Owner, Found.File.Mode, outside);
+        HostState state = await session.ObserveAsync([step], cancellationToken);
+        string sha256 = Sha256Sum.Of(Encoding.UTF8.GetBytes(old));
+        if (state.Paths[step.Path].Sha256 != sha256)
+        {
+            throw new EtcdHostException("ApiServerManifestChanged", HostName, step.Path) { Subject = HostName };
+        }
+
+        string kept = UnixPath.Join(outside, $"kube-apiserver.yaml.{sha256[..8]}");
+        StepChange[] changes =
+        [
+            .. StepComparer.Compare([step], state).Select(c => c.Change == EtcdChange.Unchanged || !keepsCopy ? c
+                : c with { KeptAs = kept, Reason = $"{c.Reason}; what was there stays as {kept}" }),
+        ];
+        return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
+    }
+
+    /// <summary>Waits for an API server that was started with these endpoints and is ready. Restarts the kubelet once if it does not
+    /// start the API server.</summary>
+    /// <param name="old">Processes that must have exited.</param>
+    /// <returns>Why the API server is not ready when the time is up; null if it is ready.</returns>
+    public async Task<string?> WaitAsync(
+        IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
+    {
+        long start = clock.GetTimestamp();
+        (long seenAt, bool isKubeletRestarted) = (start, false);
+        while (true)
+        {
+            string? why;
+            try
+            {
+                HostApiServer now = await session.AskAsync(HostApiServer.Query, cancellationToken);
+                if (now.Processes.Count > 0)
+                {
+                    seenAt = clock.GetTimestamp();
+                }
+                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= StartTime)
+                {
+                    isKubeletRestarted = true;
+                    await RestartKubeletAsync(cancellationToken);
+                }
+
+                why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))) ? "the old process is still running"
+                    : now.Processes is [] ? "no kube-apiserver process is running"
+                    : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "it runs with other endpoints"
+                    : await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken, WarnNotVerified);
+            }
+            catch (EtcdHaException e) when (e is EtcdSshException or EtcdTimeoutException)
+            {
+                why = e.Message;
+            }
+
+            if (why is null || clock.GetElapsedTime(start) >= timeout)
+            {
+                return why;
+            }
+
+            await Task.Delay(ApiServerRollout.Pause, clock, cancellationToken);
+        }
+    }
+
+    // A kubelet that has not reached an API server since it started deletes no pod, so the new static pod waits for the old one forever.
+    // A restart of the kubelet makes it forget the old pod, and also the crash back-off.
+    private async Task RestartKubeletAsync(CancellationToken cancellationToken)
+    {
+        log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
+        try
+        {
+            RemoteOutput restarted = await session.ChangeAsync(
+                "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", KubeletRestartTime, cancellationToken);
+            restarted.ThrowIfFailed();
+        }
+        catch (EtcdHaException e)
+        {
+            // The caller's wait goes on, and so does its rollback.
+            log.Warning($"{HostName}: the kubelet could not be restarted. Run 'sudo systemctl restart kubelet' there. {e.Message}");
+        }
+    }
+
+    private void WarnNotVerified() => log.Warning(
+        $"{HostName}: the API server is running, but its readiness was not verified, because it accepts no anonymous requests. "
+        + "Check it with 'kubectl get --raw /readyz' against this API server.");
+
+    private static Uri UrlOf(ApiServerManifest? manifest)
+    {
+        string address = manifest?["bind-address"] is { } bound and not ("0.0.0.0" or "::") ? bound : "127.0.0.1";
+        int port = int.TryParse(manifest?["secure-port"], CultureInfo.InvariantCulture, out int given) ? given : 6443;
+        return new("https://" + EtcdUrls.HostAndPort(address, port));
+    }
+}

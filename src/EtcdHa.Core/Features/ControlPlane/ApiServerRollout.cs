@@ -1,0 +1,100 @@
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>What a rollout needs to know about an API server.</summary>
+internal interface IApiServer
+{
+    string HostName { get; }
+
+    /// <returns>Null if the login to its host fails.</returns>
+    Task<bool?> IsReadyAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>Works on the API servers of a control plane one at a time, so that one of them stays ready.</summary>
+/// <param name="servers">All API servers, including those that are not worked on.</param>
+/// <param name="timeout">How long to wait for another API server to become ready.</param>
+internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSpan timeout, TimeProvider clock)
+{
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private bool IsSingle => servers.Count == 1;
+
+    /// <summary>The sentence that a confirmation of a restart ends with; empty if there are several API servers.</summary>
+    public string OutageNotice => IsSingle
+        ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
+
+    /// <summary>The end of the confirmation of a run that restarts these API servers; empty if there are none.</summary>
+    public string EffectOf(IReadOnlyList<IApiServer> restarted) => restarted.Count == 0 ? ""
+        : $"; restart the API server on {string.Join(", then ", restarted.Select(server => server.HostName))}{OutageNotice}";
+
+    /// <summary>Restarts every API server, also the last ready one, beginning with those that are not ready. If a ready API server does
+    /// not come back, the others are left running. An API server that was not ready before does not hold the others up.</summary>
+    /// <param name="restart">Throws unless the API server is ready afterwards.</param>
+    /// <returns>The restarts that failed.</returns>
+    public static async Task<IReadOnlyList<(string Host, EtcdHaException Error)>> RestartAllAsync<T>(
+        IReadOnlyList<T> chosen, Func<T, Task> restart, CancellationToken cancellationToken)
+        where T : IApiServer
+    {
+        List<(string, EtcdHaException)> failures = [];
+        foreach (T server in await NotReadyFirstAsync(chosen, cancellationToken))
+        {
+            // Checked again, because an API server can become ready while the ones before it restart.
+            bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
+            try
+            {
+                await restart(server);
+            }
+            catch (EtcdHaException e)
+            {
+                failures.Add((server.HostName, e));
+                if (wasReady)
+                {
+                    break;
+                }
+            }
+        }
+
+        return failures;
+    }
+
+    /// <summary>Begins with the API servers that are not ready, and stops at the first failure.</summary>
+    /// <param name="needsOther">Whether another API server must be ready before <paramref name="apply"/> restarts this one.</param>
+    /// <param name="apply">Changes an API server. Throws unless the API server is ready afterwards.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>.</exception>
+    public async Task RunAsync<T>(
+        IReadOnlyList<T> chosen, Func<T, bool> needsOther, Func<T, Task> apply, CancellationToken cancellationToken)
+        where T : IApiServer
+    {
+        foreach (T server in await NotReadyFirstAsync(chosen, cancellationToken))
+        {
+            if (needsOther(server) && !IsSingle)
+            {
+                await WaitUntilNotLastAsync(server, cancellationToken);
+            }
+
+            await apply(server);
+        }
+    }
+
+    private static async Task<IEnumerable<T>> NotReadyFirstAsync<T>(IReadOnlyList<T> chosen, CancellationToken cancellationToken)
+        where T : IApiServer
+    {
+        bool?[] ready = await Task.WhenAll(chosen.Select(server => server.IsReadyAsync(cancellationToken)));
+        return chosen.Zip(ready).OrderBy(pair => pair.Second != false).Select(pair => pair.First);
+    }
+
+    private async Task WaitUntilNotLastAsync(IApiServer server, CancellationToken cancellationToken)
+    {
+        IApiServer[] others = [.. servers.Where(other => other.HostName != server.HostName)];
+        long start = clock.GetTimestamp();
+        while (!(await Task.WhenAll(others.Select(other => other.IsReadyAsync(cancellationToken)))).Contains(true)
+            && await server.IsReadyAsync(cancellationToken) != false)
+        {
+            if (clock.GetElapsedTime(start) >= timeout)
+            {
+                throw new EtcdHostException("ApiServerLastReady", server.HostName) { Subject = server.HostName };
+            }
+
+            await Task.Delay(Pause, clock, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,144 @@
+using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>Renews the API servers' client of etcd on one host of the control plane, and asks every member from there as that client. The
+/// API server reads it anew for each connection.</summary>
+/// <param name="session">The host; it may be changed.</param>
+/// <param name="fromThere">Asks members from that host.</param>
+internal sealed class ClientRenewal(
+    EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
+    : IAsyncDisposable
+{
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+
+    private readonly StagingFolder _folder = new(stagingPath);
+    private EtcdFoundCertificate? _old;
+
+    public HostSession Session => session;
+
+    private string Directory => topology.ControlPlaneCertificatesDirectory;
+
+    /// <summary>Whether the certificate that <see cref="LookAsync"/> found is invalid or expires within a time.</summary>
+    public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
+
+    /// <summary>Looks at what the host has. Touches nothing.</summary>
+    /// <param name="mustBeOurs">True: an API server is refused that reads other files than those which are brought.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerFilesElsewhere</c>.</exception>
+    public async Task LookAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
+    {
+        var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, null));
+        IReadOnlyList<EtcdFoundCertificate> found = await files.OfApiServerAsync(session, cancellationToken);
+        string[] others = [.. found.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
+        _old = mustBeOurs && others.Length > 0
+            ? throw new EtcdHostException("ApiServerFilesElsewhere", session.HostName, string.Join(", ", others), Directory)
+            {
+                Subject = session.HostName,
+            }
+            : found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
+    }
+
+    /// <param name="member">Whose client certificate is taken: every member's is as good. Where its key is on the member's host alone, one
+    /// is made for this host.</param>
+    /// <param name="replaceAuthority">True: the host's CA certificate is replaced, too.</param>
+    /// <returns>The certificate, and every member's answer.</returns>
+    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of another CA.</exception>
+    public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
+        EtcdMember member, CancellationToken cancellationToken, bool replaceAuthority = false)
+    {
+        StagedClient client = ClientOf(member);
+        EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
+            session, topology, client, Directory, replaceAuthority, new StepTools(log), cancellationToken);
+        if (_old is { } old && old.Path != files.CertFile)
+        {
+            log.Warning($"{session.HostName}: its API server uses {old.Path}, not {files.CertFile}, which is new now.");
+        }
+
+        IReadOnlyList<EtcdEndpointHealth> answers = await AskAsync(client, cancellationToken);
+        CertificateDocument made = CertificateDocument.TryRead(Text(client.Files[1]), out _)!;
+        var renewed = new EtcdCertificateRenewal
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = stagingPath,
+            HostName = session.HostName,
+            Name = KubeadmCertificates.ApiServerClientName,
+            Path = files.CertFile,
+            SerialNumber = made.SerialNumber,
+            NotAfter = made.NotAfter,
+            OldSerialNumber = _old?.SerialNumber,
+            OldNotAfter = _old?.NotAfter,
+        };
+        return (renewed, answers);
+    }
+
+    /// <summary>Places the client's files where the host lacks them or has others. A certificate there that is right stays, where the
+    /// staging folder could only bring another one.</summary>
+    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of another CA.</exception>
+    public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
+    {
+        // It is right by the CA that is there, which must be the members'.
+        bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
+        return await ClientFilesCopier.PlaceAsync(
+            session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceAuthority: false, new StepTools(log),
+            cancellationToken);
+    }
+
+    /// <summary>A member's client as the staging folder has it, or made for this host.</summary>
+    public StagedClient ClientOf(EtcdMember member)
+        => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Make(member);
+
+    /// <summary>Asks every member from that host as a client, which needs no file there.</summary>
+    public async Task<IReadOnlyList<EtcdEndpointHealth>> AskAsync(StagedClient client, CancellationToken cancellationToken)
+    {
+        using EtcdClientCredentials credentials = CredentialsOf(client);
+        IReadOnlyList<EtcdEndpointHealth> answers =
+            await fromThere.CheckAllAsync(topology, new EtcdAccess(credentials, AnswerTime), cancellationToken);
+        return [.. answers.Select(row => row with { StagingPath = stagingPath })];
+    }
+
+    /// <summary>Refuses answers of members that do not serve the client.</summary>
+    /// <exception cref="EtcdClusterException"><c>ClientNotServed</c>.</exception>
+    public void RequireServed(IReadOnlyList<EtcdEndpointHealth> answers)
+    {
+        string why = string.Join("; ", answers.Where(row => !row.Healthy).Select(row => $"{row.Member}: {row.Error}"));
+        if (why.Length > 0)
+        {
+            throw new EtcdClusterException("ClientNotServed", session.HostName, why) { Subject = session.HostName };
+        }
+    }
+
+    public ValueTask DisposeAsync() => session.DisposeAsync();
+
+    private bool IsStaged(EtcdMember member)
+        => _folder.Files.Exists(_folder.KeyPath(member, KubeadmCertificates.ApiServerClientName));
+
+    private StagedClient Make(EtcdMember member)
+    {
+        CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
+        using IssuingAuthority issuer = _folder.Authority.Issuer() ?? throw new EtcdCertificateException(
+            "CertificateAuthorityKeyMissing", _folder.AuthorityKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
+        DateTimeOffset now = clock.GetUtcNow();
+        using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
+        return new(
+            stagingPath, member,
+            [
+                new(KubeadmCertificates.AuthorityCertificateFile, _folder.Files.Read(_folder.AuthorityCertificatePath)),
+                new(profile.CertificateFile, Encoding.ASCII.GetBytes(made.Pem)),
+                new(profile.KeyFile, made.KeyPem.ToArray()),
+            ],
+            CertificateChecks.NotAfterOf(made.Pem)!.Value);
+    }
+
+    private static EtcdClientCredentials CredentialsOf(StagedClient client)
+        => EtcdClientCredentials.Of(Text(client.Files[0]), Text(client.Files[1]), client.Files[2].Content.Span);
+
+    private static string Text(StagedFile file) => Encoding.UTF8.GetString(file.Content.Span);
+}

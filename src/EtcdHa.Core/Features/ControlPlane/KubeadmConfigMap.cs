@@ -1,0 +1,43 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>The ConfigMap in which kubeadm keeps a control plane's ClusterConfiguration, as a host with kubectl and the administrator's
+/// kubeconfig sees it.</summary>
+internal sealed class KubeadmConfigMap
+{
+    public const string Name = "configmap kubeadm-config -n kube-system";
+
+    private const string Field = "ClusterConfiguration";
+    private const string Kubectl = "timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s";
+
+    private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(30);
+
+    private readonly JsonNode _object;
+
+    private KubeadmConfigMap(JsonNode found) => _object = found;
+
+    /// <summary>Null where the host cannot tell.</summary>
+    public static HostQuery<KubeadmConfigMap?> Query { get; } = new(
+        $"printf 'configmap|%s\\n' \"$({Kubectl} get {Name} -o json 2>/dev/null | base64 -w0)\"",
+        answer => JsonOf(answer) is { } found && found["data"]?[Field] is not null ? new(found) : null);
+
+    public string Text => (string)_object["data"]![Field]!;
+
+    /// <summary>Writes it, whole or not at all: the API server refuses it when somebody else changed it since it was read.</summary>
+    public async Task<bool> WriteAsync(HostSession session, string text, CancellationToken cancellationToken)
+    {
+        JsonNode changed = _object.DeepClone();
+        changed["data"]![Field] = text;
+        string json = Convert.ToBase64String(Encoding.UTF8.GetBytes(changed.ToJsonString()));
+        RemoteOutput answer = await session.ChangeAsync(
+            "write kubeadm's configuration", $"printf %s {json} | base64 -d | {Kubectl} replace -f -\n", WriteTime, cancellationToken);
+        return answer.ExitCode == 0;
+    }
+
+    private static JsonNode? JsonOf(HostAnswer answer) => answer.Value("configmap") is { Length: > 0 } text
+        ? JsonNode.Parse(Convert.FromBase64String(text)) : null;
+}

@@ -1,0 +1,248 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>Finds the current state of the cluster that a stale topology describes. It needs neither a quorum nor every host, and it
+/// changes nothing.</summary>
+/// <param name="given">The stale topology.</param>
+/// <param name="importer">Asks etcd for its members.</param>
+internal sealed class ClusterRefresher(
+    EtcdTopology given, string stagingPath, ClusterImporter importer, ISshConnector connector, SshTargetResolver targets,
+    int throttleLimit, RunEvents events)
+{
+    private readonly ConcurrentDictionary<string, SurveyedHost> _hosts = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
+    private readonly List<string> _warnings = [];
+
+    private SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
+
+    /// <exception cref="EtcdClusterException"><c>RefreshClusterNotFound</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>, <c>StagingFolderUsed</c>.</exception>
+    public async Task<ImportedCluster> LookAsync(CancellationToken cancellationToken)
+    {
+        EtcdTopology? staged = StagedTopology.Find(stagingPath);
+        if (staged is null)
+        {
+            ImportedStaging.RequireFree(stagingPath);
+        }
+
+        // The folder of another cluster that took over one of the addresses must not identify that cluster as this one.
+        bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
+        var folder = new StagingFolder(stagingPath);
+        string? authority = isStagedOwn ? folder.Files.ReadText(folder.AuthorityCertificatePath) : null;
+        EtcdTopology stale = isStagedOwn && given is { ClusterId: null, IsTokenGenerated: true }
+            ? given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
+            : given;
+        await SurveyAsync(given.Members, cancellationToken);
+        string id = ClusterRecognition.Identify(stale, authority, Hosts) ?? throw NotFound();
+        IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
+        await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
+
+        (EtcdMember Member, SurveyedHost? Host)[] members = [.. entries.Select(e => (Member(e, entries, HostOf(e, id)), HostOf(e, id)))];
+        SurveyedHost[] own = [.. members.Select(m => m.Host).OfType<SurveyedHost>().OrderBy(h => h.ClusterId is null)];
+        string current = MostCommon(own.Select(h => h.Authority)) ?? throw NotFound();
+        SurveyedHost[] configured = [.. own.Where(h => h.Name is not null)];
+        EtcdTopology topology = HostSettings.Apply(
+            given with
+            {
+                ClusterId = id,
+                CaKeyHost = CaKeyHostOf(members, CaKeyHostAmong([.. members.Select(m => m.Member)], isStagedOwn ? staged : null)),
+                BackupSchedule = own.Select(h => h.Decisions.Schedule).MaxBy(s => s?.KeepLast) ?? given.BackupSchedule,
+                InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
+                    : MostCommon(configured.Select(h => h.Files.Settings[MemberArguments.InitialClusterToken])),
+                IsTokenGenerated = configured.Length == 0 && stale.IsTokenGenerated,
+                Members = [.. members.Select(m => m.Member)],
+            },
+            members.Where(m => m.Host is not null).ToDictionary(m => m.Member.Name, m => m.Host!),
+            _warnings);
+        if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
+        {
+            throw new EtcdStagingException("StagingFolderForeign", stagingPath, staged, given);
+        }
+
+        _warnings.AddRange(members.Where(m => m.Host is null).Select(
+            m => $"The settings and certificates of {m.Member} were not refreshed from its host: {Describe(m.Member.Address)}."));
+        return new(
+            TopologyRules.Validate(topology).Topology,
+            new(current, members.Where(m => m.Host is not null).ToDictionary(m => m.Member.Name, m => m.Host!.Certificates)),
+            _warnings,
+            [.. own.Select(h => (h.Via, ClusterImporter.KeyPathOf(h.Files)))]);
+    }
+
+    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other)
+        => (one.ClusterId is not null && one.ClusterId == other.ClusterId)
+            || (EtcdIds.AreUnique(one) && one.InitialClusterToken == other.InitialClusterToken)
+            || one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address))) > one.Members.Count / 2;
+
+    private static string? MostCommon(IEnumerable<string?> values) => values.OfType<string>().GroupBy(v => v).MaxBy(g => g.Count())?.Key;
+
+    private static MemberUrl UrlOf(EtcdClusterMember entry) => MemberUrl.Parse(entry.PeerUrls[0])
+        ?? throw new EtcdTopologyException("KubeadmConfigMemberAddressUnknown", entry.Name, entry.PeerUrls[0]);
+
+    private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
+        => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
+
+    // If the member that is supposed to have the CA key has its other files but not the key, somebody has moved or removed the key.
+    private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
+        => members.Any(m => m.Member.Name == decided && m.Host is { Authority: not null, Decisions.HasCaKey: false })
+            ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
+            : decided;
+
+    // The CA key stays with its member through a rename, and leaves the cluster with a member that was removed.
+    private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
+    {
+        EtcdTopology decided = StagedTopology.WithCaKeyHost(given, staged);
+        return decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder ? decided.CaKeyHost
+            : (members.FirstOrDefault(m => m.Name == holder.Name)
+                ?? members.FirstOrDefault(m => m.Address == holder.Address && given.Members.All(old => old.Name != m.Name)))?.Name
+                ?? EtcdTopology.NoCaKeyHost;
+    }
+
+    private EtcdClusterException NotFound()
+        => new("RefreshClusterNotFound", given, string.Join("; ", given.Members.Select(m => $"{m}: {Describe(m.Address)}")))
+        {
+            Subject = given,
+        };
+
+    private string Describe(string address) => _hosts.GetValueOrDefault(address) switch
+    {
+        null => _failures.GetValueOrDefault(address, "the host was not reached").TrimEnd('.'),
+        { ClusterId: { } id } host => $"{address} has the data of member {host.Name ?? host.MemberId} of cluster {id}",
+        _ => $"{address} has no etcd data",
+    };
+
+    private Task SurveyAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ClusterLook.ForEachHostAsync(
+        [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address)).DistinctBy(m => m.Address)],
+        throttleLimit,
+        events with { HostFailed = (member, error) => _failures[member.Address] = error.Message },
+        async (member, token) =>
+        {
+            events.Progress(member, "Inspecting");
+
+            // ClusterHosts keeps one connection per name, and here one name can have an old and a new host.
+            await using ClusterHosts hosts = Connect();
+            _hosts[member.Address] = await SurveyedHost.AtAsync(await hosts.OpenAsync(member, token), given, member, token);
+        },
+        cancellationToken);
+
+    private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
+
+    // The hosts with the cluster's data. If no host has data, the hosts that still have their member's manifest.
+    private SurveyedHost[] Witnesses(string id) => Hosts.Any(h => h.ClusterId == id)
+        ? [.. Hosts.Where(h => h.ClusterId == id)]
+        : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
+
+    private SurveyedHost? HostOf(EtcdClusterMember entry, string id)
+    {
+        SurveyedHost[] witnesses = Witnesses(id);
+        return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
+            ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
+            ?? Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && (h.ClusterId ?? id) == id && (h.Name ?? h.Config?.NodeName) == entry.Name
+                && witnesses.Any(witness => h.Trusts(witness.Authority)));
+    }
+
+    // The members in the order of initial-cluster.
+    private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(string id, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(Witnesses(id));
+        await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
+        configured = ConfiguredMembers(Witnesses(id));
+        IReadOnlyList<EtcdClusterMember>?[] lists = await Task.WhenAll(
+            Witnesses(id).Where(h => h.IsEtcdRunning).Select(h => TryListAsync(h, cancellationToken)));
+        if (lists.OfType<IReadOnlyList<EtcdClusterMember>>()
+            .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
+            .MaxBy(g => g.Count())?.First() is not { } listed)
+        {
+            _warnings.Add("No etcd answered, so the member list was read from the files on the hosts. Check it before a restore.");
+            return configured;
+        }
+
+        // A member that has not started yet has no name.
+        EtcdClusterMember[] named =
+        [
+            .. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" }),
+        ];
+        _warnings.AddRange(named.Where(e => e.Name.Length == 0).Select(
+            e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it."));
+        return
+        [
+            .. named.Where(e => e.Name.Length > 0).OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count()),
+        ];
+    }
+
+    private async Task<IReadOnlyList<EtcdClusterMember>?> TryListAsync(SurveyedHost host, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using ClusterHosts hosts = Connect();
+            return await importer.ListAsync(hosts, host.Via, host.Files, cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            events.Verbose($"{host.Via}: {e.Message}");
+            return null;
+        }
+    }
+
+    // Commands keep kubeadmcfg.yaml current on every host. A manifest is current only about its own member.
+    private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
+    {
+        string stale = given.InitialCluster();
+        string cluster = MostCommon(witnesses.Select(h => h.Config?.ExtraArgs.LastOrDefault(a => a.Name == "initial-cluster")?.Value)
+            .OrderBy(text => text == stale)) ?? stale;
+        List<EtcdClusterMember> entries =
+            [.. cluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => Entry(e[0], e[1]))];
+        foreach (SurveyedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
+        {
+            int index = entries.FindIndex(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
+            entries.RemoveAll(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
+            entries.Insert(index < 0 ? entries.Count : index, Entry(host.Name!, host.PeerUrl!));
+        }
+
+        return entries;
+
+        static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
+    }
+
+    // How to reach the host of a member. A new host is reached like the member's old host, or like the first one.
+    private EtcdMember Guess(EtcdClusterMember entry)
+    {
+        string host = UrlOf(entry).Host;
+        EtcdSshTarget? like = (given.Members.FirstOrDefault(m => m.Name == entry.Name) ?? given.Members[0]).SshTarget;
+        return given.Members.FirstOrDefault(m => IsAt(m, entry)) ?? new(entry.Name, host) { SshTarget = At(like, host) };
+    }
+
+    private static EtcdSshTarget? At(EtcdSshTarget? target, string host) => target is null ? null : target with
+    {
+        HostName = host,
+        HostKeyFingerprint = null,
+        HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
+    };
+
+    // Continues the listed member of the same name or, after a rename, of the same address.
+    private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
+    {
+        MemberUrl url = UrlOf(entry);
+        EtcdMember via = host?.Via ?? Guess(entry);
+        EtcdMember? old = given.Members.FirstOrDefault(m => m.Name == entry.Name)
+            ?? given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
+        string address = url.IsAddress ? url.Host
+            : MemberUrl.Parse(host?.Files.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host
+            : old?.Address ?? throw new EtcdTopologyException("KubeadmConfigMemberAddressUnknown", entry.Name, url);
+        EtcdMember member = (old ?? new(entry.Name, address)) with
+        {
+            Name = entry.Name,
+            Address = address,
+            DnsName = url.IsAddress ? null : url.Host,
+            SshTarget = via.SshTarget,
+        };
+        return member.EffectivePeerPort(given) == url.Port ? member : member with { PeerPort = url.Port };
+    }
+}

@@ -1,0 +1,208 @@
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>Copies the settings that hosts reveal into a topology: versions, extra arguments, ports, SANs and the key algorithm. A value
+/// that still fits the hosts stays where and how the operator wrote it.</summary>
+internal static class HostSettings
+{
+    /// <param name="topology">Has the current members and token.</param>
+    /// <param name="hosts">The hosts that were inspected, by member name.</param>
+    /// <param name="warnings">Receives the hosts whose manifest no topology can describe.</param>
+    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, List<string> warnings)
+    {
+        Dictionary<string, EtcdTopology> views = [];
+        foreach (EtcdMember member in topology.Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Files.Manifest.Length > 0))
+        {
+            try
+            {
+                views[member.Name] = ViewOf(topology, member, hosts[member.Name]);
+            }
+            catch (EtcdTopologyException e)
+            {
+                warnings.Add($"The settings in the manifest of {member} were not taken over. {e.Message}");
+            }
+        }
+
+        // During an upgrade the newest version is the desired one.
+        if (views.Values.MaxBy(v => EtcdImage.VersionOf(EtcdImage.TagOf(v))) is { } newest)
+        {
+            topology = WithViews(topology, newest, views.Where(v => EtcdImage.TagOf(v.Value) == EtcdImage.TagOf(newest)).ToDictionary());
+        }
+
+        EtcdKeyAlgorithm?[] algorithms = [.. hosts.Values.Select(h => Certificate(h, KubeadmCertificates.ServerName)?.KeyAlgorithm)];
+        if (KubeadmApiVersions.Of(topology) == KubeadmApiVersions.WithLists && algorithms.OfType<EtcdKeyAlgorithm>().Distinct().ToArray()
+            is [var algorithm])
+        {
+            topology = topology with { KeyAlgorithm = algorithm };
+        }
+
+        var server = Sans(topology, hosts, KubeadmCertificates.ServerName, topology.ServerCertSans, m => m.ServerCertSans);
+        var peer = Sans(topology, hosts, KubeadmCertificates.PeerName, topology.PeerCertSans, m => m.PeerCertSans);
+        return topology with
+        {
+            ServerCertSans = server.Shared,
+            PeerCertSans = peer.Shared,
+            Members = [.. topology.Members.Select(m => m with { ServerCertSans = server.Own[m.Name], PeerCertSans = peer.Own[m.Name] })],
+        };
+    }
+
+    // The settings of one host, as a topology with only that member. The manifest decides, because kubeadmcfg.yaml lies in the home of
+    // one SSH user and may be outdated.
+    private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
+    {
+        if (FromConfig(topology, member, host) is { } configured && Writes(configured, host))
+        {
+            return configured;
+        }
+
+        EtcdTopology own = topology with { Members = [member] };
+        if (Writes(own, host))
+        {
+            return own;
+        }
+
+        string clientUrl = host.Files.Settings["advertise-client-urls"] ?? member.ClientUrl(topology);
+        var found = new FoundMember(host.Files.HostName, member.Name, [member.PeerUrl(topology)], clientUrl.Split(','), host.Files.Manifest)
+        {
+            Settings = host.Files.Settings,
+            PeerCertSans = [member.Address],
+        };
+        var hints = new FoundSettings
+        {
+            ConfiguredVersion = topology.KubernetesVersion,
+            KubeadmApiVersion = topology.KubeadmApiVersion,
+            CertificateValidity = topology.CertificateValidity,
+            CaCertificateValidity = topology.CaCertificateValidity,
+        };
+        EtcdTopology imported = ManifestImport.Read([found], hints).Topology;
+        return topology.ImageTag is null ? imported : imported with { ImageTag = EtcdImage.TagOf(imported) };
+    }
+
+    private static EtcdTopology? FromConfig(EtcdTopology topology, EtcdMember member, SurveyedHost host)
+    {
+        if (host.Config is not { } config || config.NodeName != member.Name)
+        {
+            return null;
+        }
+
+        var alone = new EtcdNameValue("initial-cluster", $"{member.Name}={member.PeerUrl(topology)}");
+        config = config with { ExtraArgs = [.. config.ExtraArgs.Select(a => a.Name == alone.Name ? alone : a)] };
+        try
+        {
+            return KubeadmConfigImport.Join([new(host.Files.HostName, config, [])]).Topology;
+        }
+        catch (EtcdTopologyException)
+        {
+            return null;
+        }
+    }
+
+    private static bool Writes(EtcdTopology view, SurveyedHost host)
+        => FoundingFlags.DifferAtMost(EtcdManifest.Write(view, view.Members[0]), host.Files.Manifest);
+
+    private static EtcdTopology WithViews(EtcdTopology topology, EtcdTopology newest, Dictionary<string, EtcdTopology> views)
+    {
+        var arguments = Split(topology, views, t => t.ExtraArgs, m => m.ExtraArgs, a => a.Name);
+        var variables = Split(topology, views, t => t.ExtraEnvs, m => m.ExtraEnvs, e => e.Name);
+        return topology with
+        {
+            KubernetesVersion = newest.KubernetesVersion,
+            KubeadmApiVersion = newest.KubeadmApiVersion,
+            ImageRepository = newest.ImageRepository,
+            ImageTag = newest.ImageTag,
+            CertificateValidity = newest.CertificateValidity,
+            CaCertificateValidity = newest.CaCertificateValidity,
+            HealthCheckTimeout = newest.HealthCheckTimeout,
+            ExtraArgs = arguments.Shared,
+            ExtraEnvs = variables.Shared,
+            Members =
+            [
+                .. topology.Members.Select(m => WithPorts(m) with { ExtraArgs = arguments.Own[m.Name], ExtraEnvs = variables.Own[m.Name] }),
+            ],
+        };
+
+        EtcdMember WithPorts(EtcdMember member)
+        {
+            if (!views.TryGetValue(member.Name, out EtcdTopology? view))
+            {
+                return member;
+            }
+
+            (int client, int metrics) = (view.Members[0].EffectiveClientPort(view), view.Members[0].EffectiveMetricsPort(view));
+            return member with
+            {
+                ClientPort = client == member.EffectiveClientPort(topology) ? member.ClientPort : client,
+                MetricsPort = metrics == member.EffectiveMetricsPort(topology) ? member.MetricsPort : metrics,
+            };
+        }
+    }
+
+    // Divides what the hosts have into the topology's list and each member's list.
+    private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
+        EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
+        Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
+    {
+        Dictionary<string, IReadOnlyList<T>> found = views.ToDictionary(v => v.Key, v => ofTopology(v.Value.For(v.Value.Members[0])));
+        EtcdMember[] inspected = [.. topology.Members.Where(m => found.ContainsKey(m.Name))];
+        Dictionary<string, IReadOnlyList<T>> own = topology.Members.ToDictionary(m => m.Name, ofMember);
+        if (inspected.All(m => ofTopology(topology.For(m)).SequenceEqual(found[m.Name])))
+        {
+            return (ofTopology(topology), own);
+        }
+
+        T[] shared =
+        [
+            .. found.Values.First().Where(item => found.Values.All(list => list.Contains(item))
+                && !inspected.All(m => ofMember(m).Any(o => name(o) == name(item)))),
+        ];
+        foreach (EtcdMember member in inspected)
+        {
+            own[member.Name] = [.. found[member.Name].Where(item => !shared.Contains(item))];
+        }
+
+        return (shared, own);
+    }
+
+    private static (IReadOnlyList<string> Shared, Dictionary<string, IReadOnlyList<string>> Own) Sans(
+        EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, string certificate, IReadOnlyList<string> listed,
+        Func<EtcdMember, IReadOnlyList<string>> ofMember)
+    {
+        Dictionary<string, string[]> found = topology.Members
+            .Where(m => hosts.TryGetValue(m.Name, out SurveyedHost? host) && Certificate(host, certificate) is not null)
+            .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
+        string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
+
+        // A member whose host was not inspected gets the names that were added to all the others.
+        string[] added = found.Count < 2 ? []
+            : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
+        return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
+            !found.TryGetValue(m.Name, out string[]? sans) ? [.. ofMember(m).Union(added.Except(shared))]
+            : sans.SequenceEqual(ofMember(m).Union(shared)) ? ofMember(m)
+            : [.. sans.Except(shared)]));
+    }
+
+    // The extra SANs of one certificate, in the order of kubeadmcfg.yaml. After a move the certificate still has the old address, so an
+    // address counts only if the configuration or the topology has it too.
+    private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
+    {
+        string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);
+        IReadOnlyList<string>? configured = host.Config?.NodeName != member.Name ? null
+            : certificate == KubeadmCertificates.ServerName ? host.Config.ServerCertSans : host.Config.PeerCertSans;
+        string?[] automatic = [member.Name, member.Address, member.DnsName, "localhost", "127.0.0.1", "::1"];
+        return
+        [
+            .. (configured ?? []).Where(san => san != member.Address && san != member.DnsName).Union(listed)
+                .Where(san => names.Contains(san, StringComparer.OrdinalIgnoreCase))
+                .Union(
+                    names.Where(san => !automatic.Contains(san) && (configured is null || !IpLiteral.TryParse(san, out _))),
+                    StringComparer.OrdinalIgnoreCase),
+        ];
+    }
+
+    private static CertificateDocument? Certificate(SurveyedHost host, string name) => ClusterImporter.Certificate(host.Certificates, name);
+}

@@ -1,0 +1,140 @@
+using System.Security.Cryptography;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>Updates a stale staging folder with what the hosts have now. Members' keys that no longer match are deleted. A CA key is
+/// never deleted, because this may be its only copy: it is renamed.</summary>
+internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
+{
+    private readonly StagingFiles _files = folder.Files;
+
+    /// <summary>Writes the folder. An interrupted call can be repeated.</summary>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
+    public void Write(DateTimeOffset now)
+    {
+        IReadOnlyList<EtcdMember> before = StagedTopology.Find(folder.Path)?.Members ?? [];
+        foreach (EtcdMember gone in before.ExceptBy(topology.Members.Select(m => m.Name), m => m.Name))
+        {
+            folder.RemoveMember(gone);
+        }
+
+        using StagingLock held = StagingLock.Take(folder.Path);
+        bool wasRenewed = topology.Members.Any(IsReplaced);
+        StagedTopology.Write(topology, folder.Path);
+        WriteAuthority();
+        foreach (EtcdMember member in topology.Members)
+        {
+            folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
+            _files.Delete(folder.ManifestPath(member));
+            _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.AuthorityName), Authority);
+            if (LeavesOf(member) is { } leaves)
+            {
+                WriteLeaves(member, leaves);
+            }
+            else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.AuthorityKeyPath)))
+            {
+                // The host cannot confirm these certificates, and they may have been replaced too. The next command issues new ones.
+                DeleteLeaves(member, folder.KeyPath);
+                DeleteLeaves(member, folder.CertificatePath);
+            }
+        }
+    }
+
+    private string Authority => _files.ReadText(folder.AuthorityCertificatePath)!;
+
+    private IReadOnlyDictionary<string, string>? LeavesOf(EtcdMember member)
+        => found.OfMembers.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
+            ? leaves : null;
+
+    private bool IsReplaced(EtcdMember member) => LeavesOf(member) is { } leaves && KubeadmCertificates.LeafNames.Any(
+        name => _files.ReadText(folder.CertificatePath(member, name)) is { } staged && leaves.GetValueOrDefault(name, staged) != staged);
+
+    private bool AreLeavesValid(EtcdMember member, DateTimeOffset now) => KubeadmCertificates.LeavesOf(topology, member).All(
+        profile => _files.ReadText(folder.CertificatePath(member, profile.Name)) is not { } pem
+            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotLookedAt, Authority, profile, topology.KeyAlgorithm, now).Count == 0);
+
+    private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
+    {
+        // The folder holds either all keys of a member or none. With none, commands use the keys on the host.
+        string[] names = [.. KubeadmCertificates.LeafNames.Where(leaves.ContainsKey)];
+        if (!names.All(name => IsKeyOf(leaves[name], folder.KeyPath(member, name))))
+        {
+            DeleteLeaves(member, folder.KeyPath);
+        }
+
+        foreach (string name in names)
+        {
+            _files.WriteText(folder.CertificatePath(member, name), leaves[name]);
+        }
+    }
+
+    private void DeleteLeaves(EtcdMember member, Func<EtcdMember, string, string> pathOf)
+    {
+        foreach (string name in KubeadmCertificates.LeafNames)
+        {
+            _files.Delete(pathOf(member, name));
+        }
+    }
+
+    private bool IsKeyOf(string certificate, string keyPath)
+        => folder.ReadPublicHalf(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
+
+    private void WriteAuthority()
+    {
+        // A rotation that was started from this folder needs its files to continue.
+        var rotation = new StagedRotation(folder);
+        if (rotation.Begun is { } pass && (found.AuthorityPem == Authority
+            || (found.AuthorityPem.Contains(rotation.LeavingPem, StringComparison.Ordinal)
+                && (pass == EtcdAuthorityPass.Trust || found.AuthorityPem.Contains(rotation.ComingPem, StringComparison.Ordinal)))))
+        {
+            warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
+            return;
+        }
+
+        string[] names = [KubeadmCertificates.AuthorityName, .. StagedRotation.Names];
+        foreach (string name in names.Where(name => !IsKeyOf(found.AuthorityPem, folder.AuthorityPath(name, ".key"))))
+        {
+            Retire(name);
+        }
+
+        if (found.AuthorityKey is { } key)
+        {
+            _files.Write(folder.AuthorityKeyPath, key, secret: true, replace: true);
+        }
+        else if (names.Concat(folder.RetiredAuthorities).Select(name => folder.AuthorityPath(name, ".key"))
+            .FirstOrDefault(path => IsKeyOf(found.AuthorityPem, path)) is { } kept)
+        {
+            CopyKey(kept, folder.AuthorityKeyPath);
+        }
+
+        _files.WriteText(folder.AuthorityCertificatePath, found.AuthorityPem);
+        rotation.Forget();
+    }
+
+    private void Retire(string name)
+    {
+        string key = folder.AuthorityPath(name, ".key");
+        if (_files.Read(key) is not { } bytes)
+        {
+            return;
+        }
+
+        string retired = StagingFolder.RetiredAuthority + Sha256Sum.Of(bytes)[..8];
+        CryptographicOperations.ZeroMemory(bytes);
+        CopyKey(key, folder.AuthorityPath(retired, ".key"));
+        _files.WriteText(folder.AuthorityPath(retired, ".crt"), _files.ReadText(folder.AuthorityPath(name, ".crt")) ?? "");
+        _files.Delete(key);
+        warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.AuthorityPath(retired, ".key")}."
+            + (found.AuthorityKey is null ? " To copy the current CA key from its host, refresh again with -IncludeCaKey." : ""));
+    }
+
+    private void CopyKey(string from, string to)
+    {
+        byte[] key = _files.Read(from)!;
+        _files.Write(to, key, secret: true, replace: true);
+        CryptographicOperations.ZeroMemory(key);
+    }
+}

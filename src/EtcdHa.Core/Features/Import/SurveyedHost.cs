@@ -1,0 +1,72 @@
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>A host that a stale topology leads to. It may hold a member of this cluster, a member of another cluster, or nothing.</summary>
+/// <param name="Via">The member whose address and SSH settings reached the host.</param>
+/// <param name="Files">The manifest, also of a stopped member, and the settings. The manifest is empty if there is none.</param>
+/// <param name="Certificates">The certificates on the host, by kubeadm's base names.</param>
+internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDictionary<string, string> Certificates)
+{
+    /// <summary>The cluster ID in the host's data; null without data.</summary>
+    public string? ClusterId { get; init; }
+
+    /// <summary>The member ID in the host's data; null without data.</summary>
+    public string? MemberId { get; init; }
+
+    public bool IsEtcdRunning { get; init; }
+
+    public AppliedDecisions Decisions { get; init; } = AppliedDecisions.None;
+
+    /// <summary>The host's kubeadmcfg.yaml; null if it is missing or invalid.</summary>
+    public KubeadmEtcdConfig? Config { get; init; }
+
+    public string? Name => Files.Settings["name"];
+    public string? PeerUrl => Files.Settings["initial-advertise-peer-urls"]?.Split(',')[0];
+    public string? Authority => Certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName);
+
+    /// <summary>Inspects a host and changes nothing.</summary>
+    public static async Task<SurveyedHost> AtAsync(
+        HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
+    {
+        HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.KubeadmConfigPath]);
+        HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
+        HostAnswer answer = await session.AskAsync([query, texts, decisions], cancellationToken);
+        HostEtcd etcd = answer.Of(query);
+        string authority = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
+        var files = new FoundHost(
+            session.HostName, etcd.Manifest ?? etcd.Stopped ?? "",
+            etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={authority}"], [], []),
+            answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), KubeletVersion: null);
+        return new(via, files, await files.CertificatesAsync(session, cancellationToken))
+        {
+            ClusterId = etcd.DataIds is { } data ? EtcdIds.Hex(data.ClusterId) : null,
+            MemberId = etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null,
+            IsEtcdRunning = etcd.Own.Count > 0,
+            Config = TryRead(files),
+            Decisions = answer.Of(decisions),
+        };
+    }
+
+    /// <summary>True if the host trusts one of the CAs in a PEM text.</summary>
+    public bool Trusts(string? authorities)
+        => Pem.Certificates(Authority ?? "").Any(own => Pem.Certificates(authorities ?? "").Any(other => own.SequenceEqual(other)));
+
+    private static KubeadmEtcdConfig? TryRead(FoundHost files)
+    {
+        try
+        {
+            return files.KubeadmConfig is { } text ? KubeadmConfigReader.Read(text, files.HostName).Config : null;
+        }
+        catch (EtcdTopologyException)
+        {
+            return null;
+        }
+    }
+}

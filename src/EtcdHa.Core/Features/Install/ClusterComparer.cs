@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Compares a topology with its hosts and with the cluster that runs there. Changes nothing.</summary>
+/// <param name="health">Asks the members; null: they are not asked.</param>
+internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health, int throttleLimit, TimeProvider clock)
+{
+    /// <returns>What differs, member by member in the topology's order; empty when nothing does.</returns>
+    /// <exception cref="EtcdCertificateException">The members are to be asked and there is no client certificate.</exception>
+    public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
+        PlanRequest request, RunEvents events, CancellationToken cancellationToken)
+    {
+        Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = AskAsync(request.Topology, cancellationToken);
+        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(
+            request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
+        string image = EtcdImage.For(request.Topology);
+        var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        await ClusterLook.ForEachHostAsync(looks.Select(l => l.Member), throttleLimit, events, async (member, token) =>
+        {
+            HostSession session = await hosts.OpenAsync(member, token);
+            KubeletFacts facts = looks.First(l => l.Member == member).Answer.Of(KubeletFacts.Query);
+            if (await ImagePuller.DigestAsync(session, image, facts, token) is { } digest)
+            {
+                digests[member.Name] = $"{digest.Tool}: {digest.Digest}";
+            }
+        }, cancellationToken);
+
+        // Where most hosts agree on a digest it is the one expected; a tag alone names no content.
+        string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
+        (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await asking;
+
+        // A member that was stopped is told of once.
+        string[] stopped = [.. looks.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
+        EtcdEndpointHealth[] judged = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
+        MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], judged, list)];
+        var rows = new List<EtcdDifference>();
+        foreach (MemberLook look in looks)
+        {
+            byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, look.Member));
+            var differences = new MemberDifferences(look, look.Site.Expected() with { KubeadmConfig = config }, clock.GetUtcNow());
+            IEnumerable<EtcdDifference> own = PageProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
+            if (await UnfinishedUpgradeAsync(look, cancellationToken) is { } finish)
+            {
+                events.Warning($"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
+                    + $"To finish the upgrade, run {finish}. To roll it back, run Undo-EtcdUpdate.");
+                own = own.Where(row => !DependsOnVersion(row, look));
+            }
+
+            rows.AddRange(own);
+            if (digests.TryGetValue(look.Member.Name, out string? digest) && digest != most)
+            {
+                rows.Add(differences.Row(EtcdDifferenceKind.Image, image, $"{most}, as on other hosts", digest));
+            }
+
+            rows.AddRange(members.Where(m => m.Member.Name == look.Member.Name)
+                .Select(m => differences.Row(EtcdDifferenceKind.Membership, m.Target, m.Expected, m.Actual)));
+        }
+
+        return rows;
+    }
+
+    // A member that an upgrade has held back is a state of that upgrade, not drift. Returns the command that finishes the upgrade.
+    private async Task<string?> UnfinishedUpgradeAsync(MemberLook look, CancellationToken cancellationToken)
+    {
+        if (look.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(look.Site.Topology))
+        {
+            return null;
+        }
+
+        HostSession session = await hosts.OpenAsync(look.Member, cancellationToken);
+        return (await session.AskAsync(OperationRecord.Query, cancellationToken)).GetValueOrDefault(OperationKind.Upgrade);
+    }
+
+    private static bool DependsOnVersion(EtcdDifference row, MemberLook look) => row.Kind switch
+    {
+        EtcdDifferenceKind.Image or EtcdDifferenceKind.Manifest or EtcdDifferenceKind.ManifestFlag => true,
+        EtcdDifferenceKind.Process => look.Etcd.Own.Count > 0,
+        _ => row.Kind == EtcdDifferenceKind.File && row.Target == look.State.Resolve(MemberSteps.KubeadmConfigPath),
+    };
+
+    private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> AskAsync(
+        EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        if (health is null)
+        {
+            return ([], null);
+        }
+
+        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
+        return (rows, rows.FirstOrDefault(r => r.HasQuorum == true) is { } speaker
+            ? await health.MembersAsync(topology, speaker.Member!, cancellationToken)
+            : null);
+    }
+}

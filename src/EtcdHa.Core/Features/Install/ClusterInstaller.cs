@@ -1,0 +1,264 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>The whole way to a healthy cluster: plan, ask, check the hosts, run, check the files, wait for health.</summary>
+/// <param name="hosts">The connections; this run's only.</param>
+internal sealed class ClusterInstaller(
+    ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IClusterHealth health, RunSettings settings, TimeProvider clock)
+{
+    private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>What else is to be done once all is checked, before anything is touched.</summary>
+    public Func<CancellationToken, Task> Ready { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>True where a member that starts gets the others' data first, and answers nobody meanwhile.</summary>
+    public bool GetsData { get; init; }
+
+    /// <summary>False when the caller takes the first scheduled backup of a cluster that this run starts.</summary>
+    public bool TakesFirstBackup { get; init; } = true;
+
+    /// <summary>What else is to be done once the members were started, before their health is waited for.</summary>
+    public Func<CancellationToken, Task> Started { get; init; } = _ => Task.CompletedTask;
+
+    /// <param name="mayRun">Asked with the plan; false: nothing is touched.</param>
+    /// <param name="checkHosts">True: every host is checked as by <c>Test-EtcdHost</c> before anything is touched.</param>
+    /// <param name="events">Told what happens. What goes wrong after the run is told to <paramref name="failed"/>.</param>
+    /// <param name="failed">Told what is not right at the end.</param>
+    /// <param name="cancellationToken">Stops it at the next safe point.</param>
+    /// <returns>The record; null when nothing was run, which was told.</returns>
+    /// <exception cref="EtcdHaException">As <see cref="PlanRunner.RunAsync"/>.</exception>
+    public async Task<EtcdRun?> InstallAsync(
+        PlanRequest request, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, RunEvents events, Action<EtcdHaException> failed,
+        CancellationToken cancellationToken)
+    {
+        DateTimeOffset start = clock.GetUtcNow();
+        using KeyStock? keys = StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
+        var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
+        Planned planned = await planner.PlanAsync(request, events, cancellationToken);
+        if (planned.Plan is not { } plan)
+        {
+            return null;
+        }
+
+        foreach (string warning in plan.Warnings)
+        {
+            events.Warning(warning);
+        }
+
+        // While somebody thought about the question, anything may have happened on the hosts.
+        long asked = clock.GetTimestamp();
+        bool may = await mayRun(plan);
+        IReadOnlyList<MemberLook>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Looks : null;
+        EtcdRun run;
+        IEnumerable<IReadOnlyList<CheckedFile>> found;
+        if (plan.IsEmpty)
+        {
+            if (may)
+            {
+                hosts.Begin(hostRun);
+                await hosts.EndEarlierRunsAsync(cancellationToken);
+            }
+
+            run = Unchanged(plan, start);
+            found = planned.Looks.Select(look => look.Answer.Of(FilesOf(look.Site)));
+        }
+        else
+        {
+            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known)))
+            {
+                return null;
+            }
+
+            await Ready(cancellationToken);
+            run = await new PlanRunner(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock) { Keys = keys }
+                .RunAsync(plan, events, cancellationToken);
+            if (run.Outcome == EtcdRunOutcome.Failed)
+            {
+                return run;
+            }
+
+            PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsRight(run, m))] };
+            found = await ClusterLook.AtAllAsync(after, hosts, settings.ThrottleLimit, events, LookLastAsync, cancellationToken);
+        }
+
+        EtcdFileCheck[] files = [.. found.SelectMany(host => host).Select(f => f.Row)];
+        string wrong = string.Join("; ", files.Where(f => !f.Passed).Select(f => $"{f.Member}: {f.Path}: {string.Join(", ", f.Findings)}"));
+        if (wrong.Length > 0)
+        {
+            failed(new EtcdHostException("ClusterFilesWrong", wrong) { Subject = run.Topology });
+        }
+
+        await Started(cancellationToken);
+        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, may, asked, events, cancellationToken);
+        if (why.Length > 0)
+        {
+            failed(new EtcdTimeoutException("ClusterNotHealthy", settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
+        }
+        else if (!plan.IsEmpty && planned.Looks.Any(look => look.Etcd is { MayRun: false, DataIds: not null }))
+        {
+            await CompareDataAsync(run.Topology, events, cancellationToken);
+        }
+
+        bool hasStartedCluster = !plan.Hosts.Any(h => h.IsEtcdRunning) && request.Members.Count > run.Topology.Members.Count / 2;
+        if (TakesFirstBackup && why.Length == 0 && hasStartedCluster && !plan.IsEmpty && run.Topology.BackupSchedule is not null)
+        {
+            await new BackupSchedule(run.Topology, request.StagingPath, hosts, settings.ThrottleLimit, events)
+                .TakeFirstBackupAsync([.. request.Members.Where(m => IsRight(run, m))], cancellationToken);
+        }
+
+        string reason = wrong.Length > 0 ? "not every file is as wanted" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "";
+        EtcdRun ended = run with
+        {
+            Topology = TopologyRecorder.RecordFirstBuild(run.Topology, request.StagingPath, rows, events.Warning),
+            EndedAt = clock.GetUtcNow(),
+            Files = files,
+            Health = rows,
+            Outcome = reason.Length == 0 ? run.Outcome : EtcdRunOutcome.Partial,
+            Reason = run.Reason.Length > 0 ? run.Reason : reason,
+        };
+        if (ended.Outcome != run.Outcome)
+        {
+            // The journal has it as completed, as its steps were.
+            journal.End(ended);
+        }
+
+        return ended;
+    }
+
+    // A member that was started on existing data may have other data than its peers, and still answer as healthy.
+    private async Task CompareDataAsync(EtcdTopology topology, RunEvents events, CancellationToken cancellationToken)
+    {
+        ClusterView view = await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        await DataComparison.CheckStartedAsync(health, view, topology.Members, events.Warning, cancellationToken);
+    }
+
+    // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.
+    private async Task<IReadOnlyList<CheckedFile>> LookLastAsync(HostSession session, MemberSite site, CancellationToken cancellationToken)
+    {
+        HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(site);
+        return (await session.AskAsync([files, EtcdProcess.Appearance], cancellationToken)).Of(files);
+    }
+
+    private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberSite site)
+        => MemberFilesChecker.Query(site, site.Expected(), clock.GetUtcNow());
+
+    private static bool IsRight(EtcdRun run, EtcdMember member) => !run.Steps
+        .Where(r => r.Step.HostName is not null && r.Step.Member?.Name == member.Name)
+        .Any(r => r.Outcome is EtcdPlanStepOutcome.Failed or EtcdPlanStepOutcome.Skipped);
+
+    private EtcdRun Unchanged(EtcdPlan plan, DateTimeOffset start) => new()
+    {
+        RunId = hostRun.Identity.RunId,
+        Topology = plan.Topology,
+        StagingPath = plan.StagingPath,
+        Plan = plan,
+        StartedAt = start,
+        Outcome = EtcdRunOutcome.Unchanged,
+        ModuleVersion = settings.ModuleVersion,
+        Operator = hostRun.Identity.Owner,
+    };
+
+    /// <summary>Checks the hosts as <c>Test-EtcdHost</c> does; what is an error is told of each.</summary>
+    /// <param name="anyData">True: whose data lies there does not matter, as none of it stays.</param>
+    /// <param name="known">What the hosts have told just now.</param>
+    public async Task<bool> AreFitAsync(
+        PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false,
+        IReadOnlyList<MemberLook>? known = null)
+    {
+        PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
+            m,
+            new MemberSite(request.Topology, m, "", request.StagingPath).Expected(),
+            hosts.NameOf,
+            member => hosts.OpenAsync(member, cancellationToken))));
+        IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
+            request.Topology,
+            [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
+            new PreflightOptions(StaleData: request.Settings.StaleData, IsVerdictEnough: true),
+            clock,
+            text => events.Progress(null, text),
+            cancellationToken);
+        rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
+
+        // Files that are not as wanted are steps of the plan, which was shown.
+        foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsMended))
+        {
+            events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
+        }
+
+        EtcdHostCheck[] errors = [.. rows.Where(r => r.Severity == EtcdCheckSeverity.Error)];
+        foreach (IGrouping<string, EtcdHostCheck> host in errors.GroupBy(r => r.HostName))
+        {
+            EtcdMember member = host.First().Member;
+            string why = string.Join("; ", host.Select(Text));
+            events.HostFailed(member, new EtcdHostException("HostNotFit", host.Key, why) { Subject = member });
+        }
+
+        return errors.Length == 0;
+    }
+
+    private static string Text(EtcdHostCheck row)
+    {
+        bool isNamed = row.Target.Length == 0 || row.Finding.Contains(row.Target, StringComparison.Ordinal);
+        return $"{row.Check}{(isNamed ? "" : " " + row.Target)}: {row.Finding}";
+    }
+
+    // Returns why the cluster is not healthy, too; empty when it is.
+    private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(
+        PlanRequest request, EtcdRun run, bool mayChange, long begunAt, RunEvents events, CancellationToken cancellationToken)
+    {
+        var backOff = new CrashBackOff(run.Topology, hosts, hostRun.Log, clock);
+        events.Progress(null, "Waiting until the cluster is healthy");
+        IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
+            () => health.CheckAsync(run.Topology, cancellationToken), IsEnough, settings.HealthTimeout, TellAsync, clock,
+            cancellationToken);
+        foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
+        {
+            events.Warning(warning);
+        }
+
+        // A run that may not change anything restarts nothing, so the last crash is still the reason.
+        TimeSpan? maxAge = mayChange ? clock.GetElapsedTime(begunAt) : null;
+        return (rows, rows.All(IsEnough) ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken, maxAge));
+
+        bool IsEnough(EtcdEndpointHealth row)
+            => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsRight(run, row.Member!);
+
+        async Task TellAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
+        {
+            foreach (EtcdEndpointHealth row in now)
+            {
+                string? coming = GetsData && row.MemberId is null
+                    ? await ComingAsync(run.Topology, row.Member!, now, cancellationToken) : null;
+                events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
+            }
+
+            await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
+                .Select(row => backOff.PollAsync(row.Member!, cancellationToken)));
+        }
+    }
+
+    private async Task<string?> ComingAsync(
+        EtcdTopology topology, EtcdMember member, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+    {
+        try
+        {
+            HostSession session = await hosts.OpenAsync(member, cancellationToken);
+            return await session.AskAsync(DataDirectoryState.ReceivedQuery(topology), cancellationToken) is { } came
+                ? $"Getting the data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
+        }
+        catch (EtcdHaException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,171 @@
+using System.Security.Cryptography;
+using System.Text;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>A plan with what it was made of.</summary>
+/// <param name="Plan">Null when a host could not be looked at or is not fit: a plan that leaves out a host would be none.</param>
+internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberLook> Looks);
+
+/// <summary>Makes plans from the staging folder, the hosts and the cluster, and writes nothing anywhere.</summary>
+internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, int throttleLimit, TimeProvider clock)
+{
+    private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
+
+    /// <param name="events">Told what happens; hosts that fail are told to <see cref="RunEvents.HostFailed"/>, all of them.</param>
+    /// <exception cref="EtcdCertificateException">What the staging folder holds is wrong or has expired; no host was asked.</exception>
+    /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
+    public async Task<Planned> PlanAsync(PlanRequest request, RunEvents events, CancellationToken cancellationToken)
+    {
+        // A token made now and kept in the plan: so every text of a new cluster has its bytes, and they can be shown and held to.
+        request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
+        DateTimeOffset now = clock.GetUtcNow();
+        StagedPlan staged = Look(request, now);
+        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(
+            request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
+        if (CaKeyPlacement.MayChoose(request.Topology))
+        {
+            request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, looks) };
+            staged = request.Topology.CaKeyHost is null ? staged : Look(request, now);
+        }
+
+        var warnings = new List<string>(staged.Warnings);
+        var changes = new Dictionary<MemberLook, MemberChanges>(ReferenceEqualityComparer.Instance);
+        foreach (MemberLook look in looks)
+        {
+            try
+            {
+                changes.Add(look, Decide(look, staged.Members[look.Member.Name], warnings));
+            }
+            catch (EtcdHaException e)
+            {
+                events.HostFailed(look.Member, e);
+            }
+        }
+
+        // What restarting each member means for the cluster that runs.
+        Dictionary<string, EtcdQuorumDecision> decisions = [];
+        MemberLook[] restarted = [.. changes.Where(c => c.Value.Changes.Any(step => c.Value.RestartsEtcd(step.Change))).Select(c => c.Key)];
+        ClusterView? view = restarted.Length == 0 ? null : await ViewAsync(request.Topology, warnings, cancellationToken);
+        EtcdMember[] changed =
+            [.. changes.Where(c => c.Value.Changes.Any(s => s.Change.Change != EtcdChange.Unchanged)).Select(c => c.Key.Member)];
+        foreach (MemberLook look in restarted)
+        {
+            EtcdMember member = look.Member;
+            if (view is not null)
+            {
+                // Those that do not serve are worked on first, and the others only once they do.
+                ClusterView then = view.Find(member) is { Service: EtcdMemberService.Serving } ? view.Mended(changed) : view;
+                decisions[member.Name] = QuorumRule.Decide(new Disturbance(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
+            }
+
+            // A member that would not come back as itself is told to have failed, and then there is no plan.
+            string manifest = EtcdManifest.Write(request.Topology, member);
+            if (RestartRule.Refusal(look.Site.HostName, member, manifest, look.Etcd, view) is { } refusal)
+            {
+                events.HostFailed(member, refusal);
+                changes.Remove(look);
+            }
+        }
+
+        foreach (MemberLook look in looks.Where(changes.ContainsKey))
+        {
+            if (NextStartRule.WithNewManifest(look.Site.HostName, request.Topology, look.Member, look.Etcd) is { } refusal)
+            {
+                events.HostFailed(look.Member, refusal);
+                changes.Remove(look);
+            }
+        }
+
+        EtcdPlan? plan = changes.Count < request.Members.Count
+            ? null
+            : Plan(request, staged, [.. looks.Select(l => changes[l])], decisions, now);
+        return new Planned(plan is null ? null : plan with { Warnings = warnings }, staged, looks);
+    }
+
+    /// <summary>The part of a plan that is on the workstation; no host is connected to.</summary>
+    /// <param name="request">What for; its topology has its token.</param>
+    public static EtcdPlan PlanWorkstation(PlanRequest request, DateTimeOffset now)
+        => Plan(request, Look(request, now), [], NoDecisions, now);
+
+    private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
+        => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, now, request.Keys);
+
+    private static MemberChanges Decide(MemberLook look, StagedMemberPlan staged, List<string> warnings)
+    {
+        var findings = new PhaseFindings(new EtcdPlanHost
+        {
+            Member = look.Member,
+            HostName = look.Site.HostName,
+            StateSha256 = PlanBuilder.StateSha256(look.State),
+            IsEtcdRunning = look.Etcd.Own.Count > 0,
+        });
+
+        // /etc/kubernetes and the manifest folder are wanted by several parts; the first one makes them.
+        (EtcdPlanPhase, StepChange)[] changes =
+        [
+            .. PageProcedure.OnHosts.SelectMany(
+                phase => phase.Decide(look, staged, findings).Select(change => (phase.Part, Change: change)))
+                .DistinctBy(c => c.Change.Path),
+        ];
+        warnings.AddRange(findings.Warnings);
+        return new MemberChanges(findings.Host, look.State, look.Texts, changes, look.Etcd.MayRun);
+    }
+
+    private async Task<ClusterView?> ViewAsync(EtcdTopology topology, List<string> warnings, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        }
+        catch (EtcdCertificateException e)
+        {
+            warnings.Add($"How the running cluster is could not be asked: {e.Message}");
+            return null;
+        }
+    }
+
+    private static EtcdPlan Plan(
+        PlanRequest request, StagedPlan staged, IReadOnlyList<MemberChanges> changes, Dictionary<string, EtcdQuorumDecision> decisions,
+        DateTimeOffset now)
+    {
+        IReadOnlyList<EtcdPlanStep> steps = new PlanBuilder(request.Topology, changes, decisions).Steps(staged.Steps.Select(Step));
+        return new EtcdPlan
+        {
+            Topology = request.Topology,
+            StagingPath = request.StagingPath,
+            CreatedAt = now,
+            Settings = request.Settings,
+            Hosts = [.. changes.Select(c => c.Host)],
+            Steps = steps,
+            Voters = decisions.Values.FirstOrDefault()?.Voters,
+            KeepsQuorum = steps.Where(s => s.RestartsEtcd).All(s => decisions.GetValueOrDefault(s.Member!.Name)?.KeepsQuorum == true),
+        };
+    }
+
+    private static EtcdPlanStep Step(WorkstationStep step) => new()
+    {
+        Number = 0,
+        Phase = EtcdPlanPhase.Workstation,
+        Member = step.Member,
+        Action = step.Action,
+        Target = step.Target,
+        Change = step.Change,
+        Before = step.Before is null ? null : new EtcdPlanState { Sha256 = Sha256(step.Before) },
+        After = new EtcdPlanState { Sha256 = step.After is null ? null : Sha256(step.After) },
+
+        // A new topology is shown whole: everything else that is new follows from it.
+        Diff = step is { After: { } after } and ({ Before: not null } or { Member: null })
+            ? TextDiff.Unified(step.Before ?? "", after)
+            : "",
+        Reason = step.Reason,
+    };
+
+    private static string Sha256(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))).ToLowerInvariant();
+}

@@ -1,0 +1,99 @@
+using System.Text;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Asks kubeadm on a host, which also knows the Kubernetes versions that no table here has. Nothing is changed.</summary>
+internal static class HostKubeadm
+{
+    // Exit status of the scripts below: the host has no kubeadm; the member's configuration was not copied yet; there is no unshare.
+    private const int Missing = 71;
+    private const int ConfigMissing = 72;
+    private const int UnshareMissing = 73;
+
+    private static readonly string Version = $$"""
+        command -v kubeadm >/dev/null || exit {{Missing}}
+        version=$(kubeadm version -o short)
+        printf 'version|%s\n' "$version"
+
+        """;
+
+    private static readonly TimeSpan Time = TimeSpan.FromMinutes(2);
+
+    /// <summary>The manifest that <c>kubeadm init phase etcd local</c> writes of the member's copied configuration. It writes into a folder
+    /// that only it sees, so that the kubelet runs nothing of it.</summary>
+    /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
+    public static async Task<(string Version, string Manifest)> ManifestAsync(
+        HostSession session, MemberSite site, CancellationToken cancellationToken)
+    {
+        string script = HostLook.Identity + Version + $$"""
+            [ -f "$home/kubeadmcfg.yaml" ] || exit {{ConfigMissing}}
+            command -v unshare >/dev/null || exit {{UnshareMissing}}
+            # What it makes, or needs, and is not there is gone afterwards.
+            set --
+            for folder in /etc/kubernetes {{EtcdTopology.DefaultManifestDirectory}} {{PosixShell.Quote(site.Topology.DataDirectory)}}; do
+                [ -d "$folder" ] || set -- "$folder" "$@"
+            done
+            mkdir -p {{EtcdTopology.DefaultManifestDirectory}}
+            status=0
+            written=$(as_user cat -- "$home/kubeadmcfg.yaml" | unshare --mount sh -c '
+                mount -t tmpfs tmpfs {{EtcdTopology.DefaultManifestDirectory}} &&
+                kubeadm init phase etcd local --config=/dev/stdin >&2 && base64 -w0 {{MemberSteps.ManifestPath}}') || status=$?
+            rmdir -- "$@" 2>/dev/null || :
+            printf 'manifest|%s\n' "$written"
+            exit $status
+            """;
+        RemoteOutput answer = await session.RunAsync("ask kubeadm for the manifest", script, Time, cancellationToken);
+        string version = answer.Answer.Value("version") ?? "";
+        return answer.ExitCode switch
+        {
+            0 => (version, Encoding.UTF8.GetString(Convert.FromBase64String(answer.Answer.Value("manifest") ?? ""))),
+            Missing => throw Error("KubeadmMissing"),
+            ConfigMissing => throw Error("KubeadmConfigMissing", MemberSteps.KubeadmConfigPath),
+            UnshareMissing => throw Error("RemoteToolMissing", "unshare (package util-linux)"),
+            _ => throw Error("KubeadmFailed", version, site.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
+        };
+
+        EtcdHostException Error(string id, params object?[] arguments)
+            => new(id, [site.HostName, .. arguments]) { Subject = site.Member };
+    }
+
+    /// <summary>What <c>kubeadm config images list</c> prints on a host.</summary>
+    /// <param name="version">The Kubernetes version; null: kubeadm's own.</param>
+    /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmImagesFailed</c>.</exception>
+    /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
+    public static async Task<IReadOnlyList<EtcdContainerImage>> ImagesAsync(
+        ISshConnector connector, ResolvedSshTarget target, KubernetesVersion? version, CancellationToken cancellationToken)
+    {
+        string host = target.ToString();
+        await using var link = new HostLink(connector, target);
+        RemoteShell shell = await link.ConnectAsync(null, cancellationToken);
+        string script = Version + $"""
+            version={version?.ToString() ?? "$version"}
+            images=$(kubeadm config images list --kubernetes-version "$version")
+            printf 'kubernetes|%s\n' "$version"
+            printf 'image|%s\n' $images
+            """;
+        RemoteOutput answer =
+            await shell.RunAsync(new RemoteScript("ask kubeadm for its images", script) { Timeout = Time }, cancellationToken);
+        return answer.ExitCode switch
+        {
+            0 => [.. answer.Answer.Values("image").Select(image => Read(image, answer.Answer.Value("kubernetes") ?? ""))],
+            Missing => throw new EtcdHostException("KubeadmMissing", host) { Subject = host },
+            _ => throw new EtcdHostException("KubeadmImagesFailed", host, RemoteText.LastLines(answer.ErrorOutput.Span)) { Subject = host },
+        };
+    }
+
+    private static EtcdContainerImage Read(string image, string version)
+    {
+        int tag = image.LastIndexOf(':');
+        EtcdContainerImage read = new() { Repository = image[..tag], Tag = image[(tag + 1)..], KubernetesVersion = version };
+        return KubeadmImages.IsEtcd(read) ? read with { EtcdVersion = EtcdImage.VersionIn(image)?.ToString() } : read;
+    }
+}

@@ -1,0 +1,33 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>The kubelet becomes the service manager of etcd: drop-in, configuration, restart.</summary>
+internal sealed class KubeletPhase : HostPhase
+{
+    public override EtcdPlanPhase Part => EtcdPlanPhase.Kubelet;
+    public override string Doing => "Configuring the kubelet";
+
+    public override IEnumerable<HostQuery> Queries(MemberSite site) => [KubeletInstaller.Query(site, site.Kubelet)];
+
+    public override IReadOnlyList<StepChange> Decide(MemberLook look, StagedMemberPlan staged, PhaseFindings findings)
+    {
+        KubeletDecision kubelet = look.Answer.Of(KubeletInstaller.Query(look.Site, look.Site.Kubelet));
+        findings.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{look.Site.HostName}: {w}"));
+        findings.Host = findings.Host with
+        {
+            KubeletVersion = kubelet.Version,
+            Generation = kubelet.Settings.Generation,
+            ContainerRuntime = kubelet.Settings.Runtime,
+            CgroupDriver = kubelet.Settings.CgroupDriver,
+        };
+        return kubelet.Changes;
+    }
+
+    public override Task ApplyAsync(HostSession session, MemberSite site, StepTools tools, CancellationToken cancellationToken)
+        => KubeletInstaller.InstallAsync(session, site, site.Kubelet, tools, cancellationToken);
+
+    public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfKubelet();
+}

@@ -1,0 +1,156 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>In what one host differs from the topology, from one look. Pure.</summary>
+internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected, DateTimeOffset now)
+{
+    private const string Absent = "not there";
+
+    private readonly MemberSite _site = look.Site;
+    private readonly string _manifest = FoundingFlags.Keep(
+        look.Site.Topology, EtcdManifest.Write(look.Site.Topology, look.Member), look.Etcd.Manifest);
+
+    public MemberLook Look => look;
+
+    private string Running => $"running as {look.Member.Name} on {_site.Topology.DataDirectory}";
+
+    public EtcdDifference Row(
+        EtcdDifferenceKind kind, string target, string? expected, string? actual, EtcdCheckSeverity severity = EtcdCheckSeverity.Error)
+        => new()
+        {
+            Topology = _site.Topology,
+            Member = _site.Member,
+            StagingPath = _site.StagingPath,
+            HostName = _site.HostName,
+            Kind = kind,
+            Target = RemoteText.Visible(target),
+            Expected = expected ?? Absent,
+            Actual = RemoteText.Visible(actual ?? Absent),
+            Severity = severity,
+        };
+
+    /// <summary>The kubelet's files and unit.</summary>
+    public IEnumerable<EtcdDifference> OfKubelet()
+    {
+        const string Expected = "running with its configuration";
+        try
+        {
+            IReadOnlyList<StepChange> changes = look.Answer.Of(KubeletInstaller.Query(_site, _site.Kubelet)).Changes;
+            return changes.Where(c => c.Change != EtcdChange.Unchanged)
+                .SelectMany(c => c.Step is UnitStep ? [Row(EtcdDifferenceKind.Kubelet, c.Path, Expected, c.Reason)] : OfChange(c));
+        }
+        catch (EtcdHostException e)
+        {
+            // On a host without a fit kubelet nothing of it can be right.
+            return [Row(EtcdDifferenceKind.Kubelet, MemberSteps.KubeletUnit, Expected, e.Message)];
+        }
+    }
+
+    /// <summary>kubeadmcfg.yaml, certificates and keys.</summary>
+    public IEnumerable<EtcdDifference> OfFiles() => look.Answer.Of(MemberFilesChecker.Query(_site, expected, now))
+        .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfEnd(file.Row)));
+
+    /// <summary>The manifest and its folder, and the process it started.</summary>
+    public IEnumerable<EtcdDifference> OfStaticPod()
+    {
+        const string Stopped = "stopped by Stop-EtcdMember; Start-EtcdMember starts it";
+        return look.Etcd.Stopped is null ? OfManifestFolder()
+            : [Row(EtcdDifferenceKind.Process, "etcd", Running, Stopped, EtcdCheckSeverity.Warning)];
+    }
+
+    private IEnumerable<EtcdDifference> OfManifestFolder() =>
+    [
+        .. StepComparer.Compare(MemberSteps.StaticPod(_site.Topology, _site.Member, _manifest), look.State)
+            .Where(c => c.Change != EtcdChange.Unchanged)
+            .SelectMany(c => c.Path == MemberSteps.ManifestPath && look.Texts.TryGetValue(c.Path, out string? found)
+                ? OfManifest(c, found)
+                : OfChange(c)),
+        .. (look.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
+            EtcdDifferenceKind.ForeignFile, path, null, "there: the kubelet runs every file in this folder", EtcdCheckSeverity.Warning)),
+        .. OfProcess(),
+    ];
+
+    private IEnumerable<EtcdDifference> OfManifest(StepChange change, string found)
+    {
+        const EtcdDifferenceKind Manifest = EtcdDifferenceKind.Manifest;
+        IEnumerable<EtcdDifference> ofText = found == _manifest ? []
+            : ManifestDifference.Between(_manifest, found) switch
+            {
+                null => [Row(Manifest, change.Path, "a pod that runs etcd", "not such a manifest")],
+                [] => [Row(
+                    Manifest, change.Path, "the topology's manifest",
+                    TextDiff.Unified(found, FlagOrder.Like(_manifest, found)).TrimEnd('\n'))],
+                { } named => named.Where(IsDrift).Select(d => Row(
+                    d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag,
+                    d.Name, d.Expected, d.Actual)),
+            };
+        return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
+    }
+
+    // A path's state beside the one wanted: what is told apart in the reasons of a plan is told apart here as typed rows.
+    private IEnumerable<EtcdDifference> OfChange(StepChange change)
+    {
+        PathState found = look.State.Paths[change.Step.Target];
+        if (found.Kind == PathKind.Absent)
+        {
+            yield return Row(EtcdDifferenceKind.File, change.Path, change.Step is DirectoryStep ? "a directory" : "a file", null);
+            yield break;
+        }
+
+        if (change.Step is FileStep file && found.Sha256 != file.Sha256)
+        {
+            string actual = found.Kind == PathKind.File ? $"sha256 {found.Sha256}" : "not a regular file";
+            yield return Row(EtcdDifferenceKind.File, change.Path, $"sha256 {file.Sha256}", actual);
+        }
+
+        if (found.Owner != change.Owner)
+        {
+            yield return Row(EtcdDifferenceKind.Owner, change.Path, change.Owner!, found.Owner);
+        }
+
+        if (StepChange.Octal(found.Mode) != change.Mode)
+        {
+            yield return Row(EtcdDifferenceKind.Mode, change.Path, change.Mode!, StepChange.Octal(found.Mode));
+        }
+    }
+
+    // What has ended is a finding of its own.
+    private IEnumerable<EtcdDifference> OfEnd(EtcdFileCheck file)
+        => file.NotAfter is { } end && end >= now && end < now + CertificateReview.Month
+            ? [Row(
+                EtcdDifferenceKind.Certificate, file.Path,
+                "30 days or more" + (file.Path.EndsWith("/ca.crt", StringComparison.Ordinal) ? "" : " (Update-EtcdCertificate renews it)"),
+                $"ends {CertificateChecks.Time(end)}", EtcdCheckSeverity.Warning)]
+            : [];
+
+    private EtcdDifference OfFile(string path, FileFinding finding) => Row(
+        finding.Kind switch
+        {
+            FileFindingKind.Owner => EtcdDifferenceKind.Owner,
+            FileFindingKind.Mode => EtcdDifferenceKind.Mode,
+            FileFindingKind.Unexpected => EtcdDifferenceKind.ForeignFile,
+            FileFindingKind.Key => EtcdDifferenceKind.Key,
+            FileFindingKind.Certificate or FileFindingKind.Authority => EtcdDifferenceKind.Certificate,
+            _ => EtcdDifferenceKind.File,
+        },
+        path,
+        finding.Expected,
+        finding.Actual,
+        finding.Kind == FileFindingKind.Unexpected && !StagedFile.IsKeyPath(path) ? EtcdCheckSeverity.Warning : EtcdCheckSeverity.Error);
+
+    private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
+
+    // Where the manifest is right and the process is not, the kubelet did not restart it.
+    private IEnumerable<EtcdDifference> OfProcess() => look.Etcd.Own is [{ } process, ..]
+        ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
+            .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))
+        : [Row(EtcdDifferenceKind.Process, "etcd", Running, "not running")];
+}

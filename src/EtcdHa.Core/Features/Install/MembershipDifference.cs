@@ -1,0 +1,60 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>In what a running cluster's members differ from a topology's.</summary>
+internal sealed record MembershipDifference(EtcdMember Member, string Target, string Expected, string Actual)
+{
+    /// <summary>Finds them. Pure.</summary>
+    /// <param name="anyone">The member that stands for what is about none.</param>
+    /// <param name="members">The members as the cluster names them; null when nobody told.</param>
+    public static IEnumerable<MembershipDifference> Find(
+        EtcdTopology topology, EtcdMember anyone, IReadOnlyList<EtcdEndpointHealth> health, IReadOnlyList<EtcdClusterMember>? members)
+    {
+        IEnumerable<EtcdClusterMember> foreign = (members ?? []).Where(found => !topology.Members.Any(m => Is(topology, m, found)));
+        return
+        [
+            .. health.Where(r => !r.Healthy).Select(r => new MembershipDifference(r.Member!, r.Endpoint, "healthy", r.Error)),
+            .. health.Where(r => r.Warning.Length > 0)
+                .Select(r => new MembershipDifference(r.Member!, "cluster ID", "the topology's cluster", r.Warning)),
+            .. members is null ? [] : topology.Members.SelectMany(member => OfMember(topology, member, members)),
+            .. foreign.Select(f => new MembershipDifference(
+                anyone, f.Name.Length == 0 ? f.Id : f.Name,
+                $"not a member (Remove-EtcdMember -MemberId {f.Id} removes it)",
+                $"member {f.Id} at {string.Join(',', f.PeerUrls)}")),
+        ];
+    }
+
+    // A member that was added has no name before it starts.
+    private static bool Is(EtcdTopology topology, EtcdMember member, EtcdClusterMember found)
+        => found.Name == member.Name || (found.Name.Length == 0 && found.PeerUrls.Contains(member.PeerUrl(topology)));
+
+    private static IEnumerable<MembershipDifference> OfMember(
+        EtcdTopology topology, EtcdMember member, IReadOnlyList<EtcdClusterMember> members)
+    {
+        string url = member.PeerUrl(topology);
+        if (members.FirstOrDefault(m => Is(topology, member, m)) is not { } found)
+        {
+            yield return new(member, member.Name, $"a member at {url} (Repair-EtcdMember lets it join)", "not a member");
+        }
+        else if (found.Name.Length == 0)
+        {
+            yield return new(
+                member, member.Name, "started (Repair-EtcdMember starts it)", $"member {found.Id} was added and has not started");
+        }
+        else
+        {
+            if (!found.PeerUrls.SequenceEqual([url]))
+            {
+                yield return new(member, member.Name, url, string.Join(',', found.PeerUrls));
+            }
+
+            if (found.IsLearner)
+            {
+                yield return new(
+                    member, member.Name, "a voting member (Repair-EtcdMember lets it vote)", $"member {found.Id} is a learner");
+            }
+        }
+    }
+}

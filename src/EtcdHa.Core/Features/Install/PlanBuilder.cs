@@ -1,0 +1,109 @@
+using System.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Makes the steps of a plan from what was found. Pure.</summary>
+internal sealed class PlanBuilder(
+    EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
+{
+    /// <summary>The hosts' steps, numbered in the order in which a run takes them.</summary>
+    public IReadOnlyList<EtcdPlanStep> Steps(IEnumerable<EtcdPlanStep> before)
+    {
+        EtcdPlanStep[][] found =
+        [
+            .. hosts.Select(host => host.Changes.Where(c => c.Change.Change != EtcdChange.Unchanged)
+                .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
+        ];
+
+        // All hosts together, phase by phase, as a new cluster needs a majority to start; then those whose etcd must not be disturbed
+        // together with another's, one after the other.
+        EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
+        IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
+        return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];
+    }
+
+    /// <summary>SHA-256 over what was found at every path: kind, owner, mode and content hash; times are left out.</summary>
+    public static string StateSha256(HostState state) => Sha256Sum.Of(string.Concat(state.Paths.OrderBy(p => p.Key, StringComparer.Ordinal)
+        .Select(p => $"{p.Key}|{p.Value.Kind}|{p.Value.Owner}|{StepChange.Octal(p.Value.Mode)}|{p.Value.Sha256}\n")));
+
+    private EtcdPlanStep Step(MemberChanges host, EtcdPlanPhase phase, StepChange change)
+    {
+        bool isUnit = change.Step is UnitStep;
+        return new EtcdPlanStep
+        {
+            Number = 0,
+            Phase = phase,
+            Member = host.Host.Member,
+            HostName = host.Host.HostName,
+            Action = change.Step.Action,
+            Target = change.Path,
+            Change = change.Change,
+            Before = Before(change.Step, host.State),
+            After = new EtcdPlanState
+            {
+                Sha256 = (change.Step as FileStep)?.Sha256,
+                Owner = change.Owner,
+                Mode = change.Mode,
+                Unit = isUnit ? "active (running)" : null,
+            },
+            Diff = Diff(change, host.Texts),
+            RestartsUnit = isUnit ? change.Path : null,
+            RestartsEtcd = host.RestartsEtcd(change),
+            IsDisruptive = host.IsDisruptive(change),
+            QuorumEffect = QuorumEffect(host, change, phase),
+            Reason = change.Reason,
+        };
+    }
+
+    private static EtcdPlanState? Before(HostStep step, HostState state)
+    {
+        if (step is UnitStep unit)
+        {
+            UnitState found = state.Units[unit.Unit];
+            return new EtcdPlanState { Unit = $"{found.ActiveState} ({found.SubState})" };
+        }
+
+        PathState path = state.Paths[step.Target];
+        return path.Kind == PathKind.Absent ? null : new EtcdPlanState
+        {
+            Sha256 = path.Sha256.Length == 0 ? null : path.Sha256,
+            Owner = path.Owner,
+            Mode = StepChange.Octal(path.Mode),
+        };
+    }
+
+    private static string Diff(StepChange change, IReadOnlyDictionary<string, string> texts)
+        => change is { Change: EtcdChange.Updated, Step: FileStep file } && texts.TryGetValue(file.Path, out string? text)
+            ? TextDiff.Unified(text, Encoding.UTF8.GetString(file.Content.Span))
+            : "";
+
+    private string QuorumEffect(MemberChanges host, StepChange change, EtcdPlanPhase phase)
+    {
+        string name = host.Host.Member.Name;
+        bool isRunning = host.Host.IsEtcdRunning;
+        int members = topology.Members.Count;
+        return change switch
+        {
+            _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
+            { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
+                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} run, quorum {(members / 2) + 1}",
+            { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
+                => $"etcd on {name} goes on while the kubelet restarts",
+            { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdPlanPhase.Files && IsCertificate(change.Path)
+                => $"etcd on {name} reads it at its next handshake, without a restart",
+            _ => "",
+        };
+    }
+
+    private bool IsCertificate(string path) => path.StartsWith(topology.CertificatesDirectory, StringComparison.Ordinal);
+
+    private static string Effect(EtcdQuorumDecision? decision) => decision is null ? "what that means for the cluster could not be told"
+        : $"{decision.Staying} of {decision.Voters} stay, quorum {decision.Quorum}"
+            + (decision.Reason == EtcdQuorumReason.QuorumIsLost ? ": the quorum is lost already"
+                : decision.KeepsQuorum ? ""
+                : ": QUORUM IS LOST until it is back");
+
+    private int OthersRunning(EtcdMember member) => hosts.Count(h => h.Host.IsEtcdRunning && h.Host.Member.Name != member.Name);
+}

@@ -1,0 +1,129 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>A plan as one JSON document: a fixed order of fields, LF, the same plan gives the same bytes. The topology is in it as its YAML
+/// text, a member as its name; a secret is not. Reading is strict: an unknown or missing field is an error.</summary>
+internal static class PlanDocument
+{
+    public const string ApiVersion = "etcdha/v1";
+    public const string Kind = "EtcdPlan";
+
+    private static readonly JsonSerializerOptions Writing = Options(null);
+
+    public static string Write(EtcdPlan plan) => JsonSerializer.Serialize(plan, Writing).ReplaceLineEndings("\n") + "\n";
+
+    /// <summary>SHA-256 of the document in lower-case hex: names a plan in locks and journals.</summary>
+    public static string Sha256(EtcdPlan plan) => Sha256Sum.Of(Write(plan));
+
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: it is no plan, of another version, or does not fit
+    /// together.</exception>
+    /// <exception cref="EtcdTopologyException">Its topology cannot be read.</exception>
+    public static EtcdPlan Read(string json, string fileName)
+    {
+        try
+        {
+            EtcdTopology topology = TopologyRules.Validate(TopologyFile.Read(TopologyOf(json, fileName), fileName)).Topology;
+            EtcdPlan plan = JsonSerializer.Deserialize<EtcdPlan>(json, Options(topology))!;
+            bool isNumbered = plan.Steps.Select(s => s.Number).SequenceEqual(Enumerable.Range(1, plan.Steps.Count));
+            return !isNumbered ? throw Invalid(fileName, "its steps are not numbered from 1 without a gap.")
+                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "its stagingPath is not absolute.")
+                : plan;
+        }
+        catch (JsonException e)
+        {
+            throw Invalid(fileName, e.Message, e);
+        }
+    }
+
+    // Before the fields are looked at: another version's may have others, and members are known by the topology only.
+    private static string TopologyOf(string json, string fileName)
+    {
+        using JsonDocument document = JsonDocument.Parse(json);
+        JsonElement root = document.RootElement;
+        bool isObject = root.ValueKind == JsonValueKind.Object;
+        string? Text(string name)
+            => isObject && root.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String
+                ? value.GetString()
+                : null;
+        (string? version, string? kind) = (Text("apiVersion"), Text("kind"));
+        return (version, kind) != (ApiVersion, Kind)
+                ? throw Invalid(fileName, $"its apiVersion and kind are '{version}' and '{kind}', not '{ApiVersion}' and '{Kind}'.")
+            : HasNull(root) ? throw Invalid(fileName, "a field is null.")
+            : Text("topology") ?? throw Invalid(fileName, "it has no topology.");
+    }
+
+    private static bool HasNull(JsonElement element) => element.ValueKind switch
+    {
+        JsonValueKind.Null => true,
+        JsonValueKind.Object => element.EnumerateObject().Any(p => HasNull(p.Value)),
+        JsonValueKind.Array => element.EnumerateArray().Any(HasNull),
+        _ => false,
+    };
+
+    private static EtcdPlanException Invalid(string fileName, string why, Exception? cause = null)
+        => new(cause, "EtcdPlanFileInvalid", fileName, why);
+
+    // To write, no topology is needed.
+    private static JsonSerializerOptions Options(EtcdTopology? topology) => new()
+    {
+        WriteIndented = true,
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { Fields } },
+        Converters =
+        {
+            new JsonStringEnumConverter(allowIntegerValues: false),
+            new AsText<EtcdTopology>(TopologyFile.Write, _ => topology!),
+            new AsText<EtcdMember>(
+                m => m.Name,
+                name => topology!.Members.FirstOrDefault(m => m.Name == name)
+                    ?? throw new JsonException($"its topology has no member '{name}'.")),
+        },
+    };
+
+    // What is computed is no field, and only what may be null may be missing.
+    private static void Fields(JsonTypeInfo type)
+    {
+        var nullability = new NullabilityInfoContext();
+        foreach (JsonPropertyInfo field in type.Properties.ToArray())
+        {
+            if (field.Set is null)
+            {
+                type.Properties.Remove(field);
+                continue;
+            }
+
+            field.IsRequired = nullability.Create((PropertyInfo)field.AttributeProvider!).WriteState == NullabilityState.NotNull;
+        }
+
+        if (type.Type == typeof(EtcdPlan))
+        {
+            type.Properties.Insert(0, Constant("apiVersion", ApiVersion));
+            type.Properties.Insert(1, Constant("kind", Kind));
+        }
+
+        JsonPropertyInfo Constant(string name, string value)
+        {
+            JsonPropertyInfo field = type.CreateJsonPropertyInfo(typeof(string), name);
+            field.Get = _ => value;
+            return field;
+        }
+    }
+
+    private sealed class AsText<T>(Func<T, string> write, Func<string, T> read) : JsonConverter<T>
+    {
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+            => read((reader.TokenType == JsonTokenType.String ? reader.GetString() : null)
+                ?? throw new JsonException($"a {typeof(T).Name} is no text."));
+
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(write(value));
+    }
+}

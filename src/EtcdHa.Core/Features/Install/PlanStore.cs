@@ -1,0 +1,39 @@
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+internal static class PlanStore
+{
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: it cannot be read, or is no plan.</exception>
+    public static EtcdPlan Load(string path)
+    {
+        try
+        {
+            return PlanDocument.Read(File.ReadAllText(path), path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdPlanException(e, "EtcdPlanFileInvalid", path, e.Message);
+        }
+    }
+
+    /// <summary>Writes a plan file, whole or not at all.</summary>
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileExists</c>, <c>EtcdPlanFileUnwritable</c>.</exception>
+    public static void Save(EtcdPlan plan, string path, bool replace)
+    {
+        string text = PlanDocument.Write(plan);
+        try
+        {
+            if (!replace && File.Exists(path) && File.ReadAllText(path) != text)
+            {
+                throw new EtcdPlanException("EtcdPlanFileExists", path);
+            }
+
+            WorkstationFile.WriteWhole(path, text);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
+        {
+            throw new EtcdPlanException(e, "EtcdPlanFileUnwritable", path, e.Message);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Text;
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>A plan as text to read before it is run: what the hosts will run, whatever the steps are; one block for the workstation and one
+/// a host, <c>+</c> what is created, <c>~</c> what is updated, <c>&gt;</c> what is moved aside, <c>!</c> what is restarted, each with its
+/// reason, its difference, and what it means for the cluster; the summary last.</summary>
+internal static class PlanText
+{
+    private const string Indent = "      ";
+
+    /// <summary>The text, lines ended by LF but the last.</summary>
+    public static string Of(EtcdPlan plan)
+    {
+        var text = new StringBuilder();
+        Cluster(text, plan);
+        Block(text, "workstation", plan.Steps.Where(s => s.HostName is null));
+        foreach (EtcdPlanHost host in plan.Hosts)
+        {
+            string kubelet = host.KubeletVersion is { } version ? $", kubelet {version}" : "";
+            string etcd = host.IsEtcdRunning ? ", etcd runs" : "";
+            Block(text, $"{host}{kubelet}{etcd}", plan.Steps.Where(s => s.HostName is not null && s.Member == host.Member));
+        }
+
+        foreach (string warning in plan.Warnings)
+        {
+            text.Append("warning: ").Append(warning).Append("\n\n");
+        }
+
+        return text.Append(plan.Summary).ToString();
+    }
+
+    /// <summary>One step in one line, <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c>.</summary>
+    public static string Line(EtcdPlanStep step)
+    {
+        string sign = step.Change switch
+        {
+            EtcdChange.Created => "+",
+            EtcdChange.Updated => "~",
+            EtcdChange.MovedAside => ">",
+            _ => "!",
+        };
+        string after = step.After switch
+        {
+            { Owner: { } owner, Mode: { } mode } => $" ({owner} {mode})",
+            _ => "",
+        };
+        string what = step.Phase == EtcdPlanPhase.Workstation ? $"{step.Action}: {step.Target}" : step.Target;
+        return $"{sign} {what}{after}: {step.Reason}";
+    }
+
+    private static void Cluster(StringBuilder text, EtcdPlan plan)
+    {
+        if (plan.IsEmpty)
+        {
+            return;
+        }
+
+        // By name, so that a setting that is added is shown.
+        static IEnumerable<string> Changed<T>(string prefix, T settings)
+            where T : new() => typeof(T).GetProperties()
+            .Select(p => (p.Name, Value: p.GetValue(settings), Default: p.GetValue(new T())))
+            .Where(s => !Equals(s.Value, s.Default)).Select(s => $"{prefix}{s.Name}: {s.Value}");
+        string[] lines =
+        [
+            $"image: {EtcdImage.For(plan.Topology)}",
+            $"data: {plan.Topology.DataDirectory}",
+            $"made in: {plan.StagingPath}",
+            .. plan.Topology.ExtraArgs.Select(a => $"argument: {a}"),
+            .. plan.Topology.Members.SelectMany(m => m.ExtraArgs.Select(a => $"argument of {m}: {a}")),
+            .. plan.Topology.CaKeyHost is { } caKeyHost ? [$"CA key host: {caKeyHost}"] : Array.Empty<string>(),
+            .. Changed("kubelet ", plan.Topology.Kubelet),
+            .. plan.Topology.Members.SelectMany(m => Changed($"kubelet of {m}, ", m.Kubelet)),
+            .. Changed("", plan.Settings),
+        ];
+        string heading = $"cluster {plan.Topology.Name}".TrimEnd();
+        text.Append(heading).Append('\n').AppendJoin("", lines.Select(line => $"  {line}\n")).Append('\n');
+    }
+
+    private static void Block(StringBuilder text, string heading, IEnumerable<EtcdPlanStep> steps)
+    {
+        EtcdPlanStep[] all = [.. steps];
+        if (all.Length == 0)
+        {
+            return;
+        }
+
+        text.Append(heading).Append('\n');
+        foreach (EtcdPlanStep step in all)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"  {Line(step)}\n");
+            if (step.QuorumEffect.Length > 0)
+            {
+                text.Append(Indent).Append(step.QuorumEffect).Append('\n');
+            }
+
+            foreach (string line in step.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            {
+                text.Append(Indent).Append(line).Append('\n');
+            }
+        }
+
+        text.Append('\n');
+    }
+}

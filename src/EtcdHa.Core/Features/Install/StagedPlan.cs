@@ -1,0 +1,131 @@
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>What the staging folder holds and lacks, for a plan. Looking writes nothing; making it is what the cmdlets of the single steps
+/// do.</summary>
+internal sealed record StagedPlan(
+    IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
+{
+    /// <exception cref="EtcdCertificateException">What is there is wrong or has expired.</exception>
+    public static StagedPlan Look(
+        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyStock? keys)
+    {
+        var folder = new StagingFolder(stagingPath) { Keys = keys };
+        string[] configs = [.. members.Select(m => KubeadmConfigWriter.Write(topology, m))];
+        EtcdCertificateAuthority? authority = folder.Authority.Find(now);
+        IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
+        WorkstationStep?[] steps =
+        [
+            // The first cluster ID is recorded outside plans, so a copy that lacks it, or already has it, needs no step for that.
+            StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
+                && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
+                : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
+            .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
+            authority is not null ? null
+                : new("Create certificate authority", null, folder.AuthorityCertificatePath, EtcdChange.Created, "absent, with a new key")
+                {
+                    MakeAsync = (time, token) => folder.Authority.EnsureAsync(topology, time, token),
+                },
+            .. members.Zip(missing, (m, names) => Certificates(topology, m, folder, names)),
+        ];
+        return new StagedPlan(
+            [.. steps.OfType<WorkstationStep>()],
+            members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i]))).ToDictionary(m => m.Member.Name),
+            authority is null ? []
+                : [.. CertificateChecks.AuthorityWarnings(authority, topology.CertificateValidity, now), .. Ending(folder, members, now)]);
+
+        IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)
+        {
+            bool IsMissing(string file)
+                => file == KubeadmCertificates.AuthorityKeyFile ? authority is null : missing.Contains(file[..^".crt".Length]);
+            string[] all = [.. StagedMember.PlannedFiles(folder, member, StagedMember.GetsCaKey(stagingPath, topology, member))];
+            var staged = StagedMember.ReadFiles(folder, member, all.Where(f => !IsMissing(f)))
+                .ToDictionary(f => f.RelativePath, f => f.Content);
+            if (authority is not null && all.Any(f => f == KubeadmCertificates.AuthorityCertificateFile && IsMissing(f)))
+            {
+                // The member's copy is still to be made, and known already.
+                staged[KubeadmCertificates.AuthorityCertificateFile] = folder.Files.Read(folder.AuthorityCertificatePath);
+            }
+
+            // Without the cast null is an empty file.
+            return
+            [
+                .. all.Select(f => new PlannedFile(
+                    f, staged.TryGetValue(f, out ReadOnlyMemory<byte> bytes) ? (ReadOnlyMemory<byte>?)bytes : null)),
+            ];
+        }
+    }
+
+    /// <summary>Begins to make the keys of a staging folder that has no certificates yet.</summary>
+    public static KeyStock? BeginKeys(EtcdTopology topology, int members, string stagingPath)
+        => new StagingFolder(stagingPath).HasCertificates
+            ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
+
+    // The hosts have the same ones, or get them by the plan.
+    private static IEnumerable<string> Ending(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
+    {
+        (string Name, DateTimeOffset? End)[] ending =
+        [
+            .. members.SelectMany(_ => KubeadmCertificates.LeafNames, (m, name) => (Member: m, Path: folder.CertificatePath(m, name), name))
+                .Select(c => ($"{c.Member} {c.name}", folder.Files.ReadText(c.Path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null))
+                .Where(c => c.Item2 < now + CertificateReview.Month),
+        ];
+        return ending.Length == 0 ? []
+            : [$"Certificates end within 30 days, the first {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
+                + $"{string.Join(", ", ending.Select(c => c.Name))}. Update-EtcdCertificate -Within 30d renews them without a restart."];
+    }
+
+    private static WorkstationStep? Text(string action, EtcdMember? member, StagingFolder folder, string path, string after)
+    {
+        string? before = folder.Files.ReadText(path);
+        return InitialClusterState.AreEquivalent(after, before) ? null
+            : new(
+                action, member, path,
+                before is null ? EtcdChange.Created : EtcdChange.Updated,
+                before is null ? "absent" : "content differs")
+            {
+                Before = before,
+                After = after,
+                MakeAsync = (_, _) => Task.FromResult(folder.Files.WriteText(path, after)),
+            };
+    }
+
+    private static WorkstationStep? Certificates(
+        EtcdTopology topology, EtcdMember member, StagingFolder folder, IReadOnlyList<string> names)
+    {
+        bool isNew = KubeadmCertificates.LeafNames.All(n => names.Contains(n));
+        return names.Count == 0 ? null
+            : new WorkstationStep(
+                $"Create certificates of {member.Name}", member, folder.CertificatesFolder(member),
+                isNew ? EtcdChange.Created : EtcdChange.Updated,
+                isNew ? "absent" : "absent: " + string.Join(", ", names))
+            {
+                IsIndependent = true,
+                MakeAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
+            };
+    }
+}
+
+/// <summary>Something to be made in the staging folder.</summary>
+internal sealed record WorkstationStep(string Action, EtcdMember? Member, string Target, EtcdChange Change, string Reason)
+{
+    /// <summary>A text file's content now; null when it is not there, or is no text.</summary>
+    public string? Before { get; init; }
+
+    /// <summary>A text file's content then; null when it is no text.</summary>
+    public string? After { get; init; }
+
+    /// <summary>Makes it at the time given, as the cmdlet of the single step does: it looks again and makes only what is missing.</summary>
+    public required Func<DateTimeOffset, CancellationToken, Task> MakeAsync { get; init; }
+
+    /// <summary>True when it needs nothing but what other steps make before it: all such are made at the same time.</summary>
+    public bool IsIndependent { get; init; }
+}
+
+/// <summary>What goes to a member's host.</summary>
+internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki);

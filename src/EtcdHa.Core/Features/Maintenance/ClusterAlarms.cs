@@ -1,0 +1,147 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>The alarms of a running cluster. Each is cleared once what it was raised for is seen to be over, never before.</summary>
+internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health, Governor governor, RunEvents events)
+{
+    // etcd raises NOSPACE again with the first write that would exceed the quota.
+    private const double MostOfQuota = 0.9;
+
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: none serves. <c>EtcdAlarmsUnknown</c>.</exception>
+    public static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(
+        IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = view.Quorum.Topology;
+        IReadOnlyList<(string MemberId, EtcdAlarmKind Alarm)> raised =
+            await health.CallAsync(topology, SpeakerOf(view), DataCare.Alarms, cancellationToken);
+        return
+        [
+            .. raised.Select(alarm => new EtcdAlarm
+            {
+                Topology = topology,
+                Member = view.Quorum.Members.FirstOrDefault(m => m.Id == alarm.MemberId)?.Member,
+                MemberId = alarm.MemberId,
+                Alarm = alarm.Alarm,
+            }),
+        ];
+    }
+
+    /// <summary>Clears alarms, CORRUPT first: with it etcd does not compact.</summary>
+    /// <param name="alarms">All that are raised: one that stays stops the writes as well as several.</param>
+    /// <param name="makeRoom">Makes room for NOSPACE; null: there is to be some.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdStillFull</c>,
+    /// <c>EtcdSizeUnknown</c>: it was not cleared. <c>EtcdAlarmNotCleared</c>, <c>EtcdNotWritable</c>.</exception>
+    public async Task ClearAsync(
+        IReadOnlyList<EtcdAlarm> alarms, Func<CancellationToken, Task>? makeRoom, CancellationToken cancellationToken)
+    {
+        await governor.LockAsync(topology.Members, cancellationToken);
+        foreach (IGrouping<EtcdAlarmKind, EtcdAlarm> same in alarms.GroupBy(a => a.Alarm).OrderByDescending(g => g.Key))
+        {
+            if (same.Key == EtcdAlarmKind.NoSpace && makeRoom is not null)
+            {
+                await makeRoom(cancellationToken);
+            }
+
+            ClusterView view = await governor.LookAsync(topology.Members, cancellationToken);
+            await RequireOverAsync(same.Key, view, cancellationToken);
+            foreach (EtcdAlarm alarm in same)
+            {
+                await health.CallAsync(topology, SpeakerOf(view), DataCare.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
+            }
+
+            await RequireGoneAsync(same.Key, view, cancellationToken);
+        }
+    }
+
+    /// <summary>Makes room in full databases: forgets old revisions, and gives the space back, one member after the other.</summary>
+    /// <param name="keep">How many of the newest revisions stay, for clients that still read or watch from there.</param>
+    /// <param name="ended">Told of each database that is done.</param>
+    public async Task MakeRoomAsync(
+        long keep, Defragmentation defragmentation, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
+    {
+        events.Progress(null, "Compacting");
+        EtcdMember speaker = SpeakerOf(await governor.LookAsync([], cancellationToken));
+        long oldest = await health.CallAsync(topology, speaker, DataCare.Compact(keep), cancellationToken);
+        events.Verbose($"{speaker}: compacted up to revision {oldest}");
+        await defragmentation.RunAsync(topology.Members, ended, cancellationToken);
+    }
+
+    private async Task RequireOverAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
+    {
+        switch (alarm)
+        {
+            case EtcdAlarmKind.Corrupt:
+                events.Progress(null, "Comparing the data");
+                await DataComparison.RequireSameAsync(health, view, cancellationToken);
+                break;
+            case EtcdAlarmKind.NoSpace:
+                await RequireRoomAsync(view, cancellationToken);
+                break;
+            default:
+                throw new EtcdClusterException("EtcdAlarmNotCleared", topology, $"what alarm {alarm} means is not known");
+        }
+    }
+
+    // The next write may raise it again.
+    private async Task RequireGoneAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdAlarm> left = await ListAsync(health, view, cancellationToken);
+        if (left.Count == 0)
+        {
+            await health.CallAsync(topology, SpeakerOf(view), DataCare.Write, cancellationToken);
+            left = await ListAsync(health, view, cancellationToken);
+        }
+
+        if (left.FirstOrDefault(l => l.Alarm == alarm) is { } again)
+        {
+            string why = $"{again} was raised again{await MostKeysAsync(view, cancellationToken)}";
+            throw new EtcdClusterException("EtcdAlarmNotCleared", topology, why) { Subject = again };
+        }
+    }
+
+    // What fills a database, where compaction does not help.
+    private async Task<string> MostKeysAsync(ClusterView view, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IReadOnlyList<(string Prefix, long Keys)> all =
+                await health.CallAsync(topology, SpeakerOf(view), DataCare.Prefixes, cancellationToken);
+            return "; most keys: " + string.Join(", ", all.Take(3).Select(p => FormattableString.Invariant($"{p.Prefix} ({p.Keys})")));
+        }
+        catch (EtcdClusterException)
+        {
+            return "";
+        }
+    }
+
+    private async Task RequireRoomAsync(ClusterView view, CancellationToken cancellationToken)
+    {
+        if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
+        {
+            throw new EtcdClusterException("EtcdSizeUnknown", other.Name, "it is not in the topology") { Subject = other };
+        }
+
+        EtcdDefragmentation[] full =
+        [
+            .. view.Quorum.Members.Select(m => Defragmentation.Of(view, m.Member!))
+                .Where(d => d.Quota is null || d.SizeBefore > d.Quota * MostOfQuota),
+        ];
+        if (full.Length > 0)
+        {
+            string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
+                + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", and its quota is not known")));
+            found += await MostKeysAsync(view, cancellationToken);
+            throw new EtcdClusterException("EtcdStillFull", topology, found) { Subject = topology };
+        }
+    }
+
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
+    private static EtcdMember SpeakerOf(ClusterView view) => view.Speaker
+        ?? throw new EtcdClusterException("EtcdMembersUnknown", view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
+        {
+            Subject = view.Quorum,
+        };
+}

@@ -1,0 +1,107 @@
+using System.Net.Sockets;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Reads the members' metrics, each through its host's SSH connection: the port is open on the host only.</summary>
+internal static class ClusterMeasurement
+{
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Quarter = TimeSpan.FromMinutes(15);
+
+    /// <param name="interval">Time to measure; zero: what was counted since each etcd's start.</param>
+    /// <param name="failed">Told of a member that cannot be read; it has no rows.</param>
+    public static async Task<IReadOnlyList<EtcdMeasurement>> RunAsync(
+        EtcdTopology topology, IReadOnlyList<EtcdMember> members, ClusterHosts hosts, TimeSpan interval,
+        Action<EtcdMember, Exception> failed, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        MetricsPage?[] earlier = new MetricsPage?[members.Count];
+        if (interval > TimeSpan.Zero)
+        {
+            earlier = await ReadAllAsync((_, _) => { });
+            await Task.Delay(interval, clock, cancellationToken);
+        }
+
+        MetricsPage?[] pages = await ReadAllAsync(failed);
+        Dictionary<string, string> names = members.Zip(pages)
+            .SelectMany(m => m.Second?.Labels("etcd_server_id", "server_id").Select(id => (Id: id, m.First.Name)) ?? [])
+            .DistinctBy(m => m.Id).ToDictionary(m => m.Id, m => m.Name);
+        return [.. members.Zip(pages).SelectMany(m => m.Second is null ? [] : Rows(topology, m.First, m.Second, names))];
+
+        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> tell) => Task.WhenAll(members.Select(async (member, i) =>
+        {
+            try
+            {
+                return await ReadAsync(topology, member, hosts, earlier[i], cancellationToken);
+            }
+            catch (EtcdHaException e)
+            {
+                tell(member, e);
+                return null;
+            }
+        }));
+    }
+
+    /// <summary>What a page says, with the limits of etcd's documentation: FAQ (disks), and the alerts of etcd's own monitoring
+    /// mixin.</summary>
+    /// <param name="names">The members' names by their IDs.</param>
+    public static IEnumerable<EtcdMeasurement> Rows(
+        EtcdTopology topology, EtcdMember member, MetricsPage page, IReadOnlyDictionary<string, string> names)
+    {
+        const string RoundTrip = "etcd_network_peer_round_trip_time_seconds";
+        double? size = page.Gauge("etcd_mvcc_db_total_size_in_bytes") ?? page.Gauge("etcd_debugging_mvcc_db_total_size_in_bytes");
+        (EtcdMetric Metric, double? Value, double? Limit, string Unit, string Peer)[] all =
+        [
+            (EtcdMetric.LogSync, page.Percentile99("etcd_disk_wal_fsync_duration_seconds"), 0.01, "s", ""),
+            (EtcdMetric.DatabaseCommit, page.Percentile99("etcd_disk_backend_commit_duration_seconds"), 0.025, "s", ""),
+            .. page.Labels(RoundTrip + "_bucket", "To").Select(id => (
+                EtcdMetric.PeerRoundTrip, page.Percentile99(RoundTrip, $"To=\"{id}\","), (double?)0.15, "s",
+                names.GetValueOrDefault(id, id))),
+            (EtcdMetric.LeaderChanges, InQuarter("etcd_server_leader_changes_seen_total"), 4, "in 15 min", ""),
+            (EtcdMetric.ProposalsFailed, InQuarter("etcd_server_proposals_failed_total"), 5, "in 15 min", ""),
+            (EtcdMetric.ProposalsPending, page.Gauge("etcd_server_proposals_pending"), null, "", ""),
+            (EtcdMetric.SlowApplies, InQuarter("etcd_server_slow_apply_total"), null, "in 15 min", ""),
+            (EtcdMetric.DatabaseSize, 100 * size / page.Gauge("etcd_server_quota_backend_bytes"), 95, "%", ""),
+        ];
+        return all.Where(m => m.Value is not null).Select(m => new EtcdMeasurement
+        {
+            Topology = topology,
+            Member = member,
+            Metric = m.Metric,
+            Peer = m.Peer,
+            Value = m.Value!.Value,
+            Limit = m.Limit,
+            Unit = m.Unit,
+        });
+
+        // On average; a shorter time says what it counted.
+        double? InQuarter(string name) => page.Count(name) * (page.Counted > Quarter ? Quarter / page.Counted.Value : 1);
+    }
+
+    private static async Task<MetricsPage> ReadAsync(
+        EtcdTopology topology, EtcdMember member, ClusterHosts hosts, MetricsPage? earlier, CancellationToken cancellationToken)
+    {
+        var url = new Uri(new Uri(member.MetricsUrl(topology)), "/metrics");
+        await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
+        using var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ConnectCallback = async (to, token) => await host.ConnectAsync(to.DnsEndPoint.Host.Trim('[', ']'), to.DnsEndPoint.Port, token),
+        };
+        using var client = new HttpClient(handler) { Timeout = AnswerTime };
+        try
+        {
+            using HttpResponseMessage answer = await client.GetAsync(url, cancellationToken);
+            string text = await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(cancellationToken);
+            return new MetricsPage(text, answer.Headers.Date ?? DateTimeOffset.UtcNow, earlier);
+        }
+        catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException
+            && !cancellationToken.IsCancellationRequested)
+        {
+            throw new EtcdClusterException(e, "EtcdMetricsUnread", member.Name, url, e.GetBaseException().Message) { Subject = member };
+        }
+    }
+}

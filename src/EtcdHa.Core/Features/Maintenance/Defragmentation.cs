@@ -1,0 +1,153 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Defragments the members' databases, one after the other, the leader last, and only while all others are well.</summary>
+internal sealed class Defragmentation(
+    EtcdTopology topology, ClusterHosts hosts, Governor governor, DefragmentationSettings settings, RunEvents events, TimeProvider clock)
+{
+    // systemd kills what does not end by itself after a minute and a half.
+    private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
+
+    private double _bytesPerSecond = double.PositiveInfinity;
+
+    /// <summary>How large the databases are.</summary>
+    /// <param name="view">A view with the hosts of the members.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdSizeUnknown</c>: a member does not tell.</exception>
+    public static EtcdDefragmentation Of(ClusterView view, EtcdMember member)
+    {
+        EtcdQuorumMember? found = view.Find(member);
+        if (found?.Health?.DbSize is not { } size)
+        {
+            string why = found?.Reason ?? "it is no member of the cluster";
+            throw new EtcdClusterException("EtcdSizeUnknown", member.Name, why) { Subject = member };
+        }
+
+        return new EtcdDefragmentation
+        {
+            Topology = view.Quorum.Topology,
+            Member = member,
+            Status = EtcdChange.Unchanged,
+            SizeBefore = size,
+            SizeAfter = size,
+            InUse = found.Health.DbSizeInUse,
+            Quota = QuotaOf(view.Hosts.GetValueOrDefault(member.Name)) ?? found.Health.DbSizeQuota,
+        };
+    }
+
+    /// <param name="ended">Told of each that is done. A member that fails ends it: no other is touched.</param>
+    public Task RunAsync(IReadOnlyList<EtcdMember> members, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
+    {
+        bool isFirst = true;
+        return governor.RollAsync(
+            members,
+            async (member, token) =>
+            {
+                if (!isFirst && settings.Pause > TimeSpan.Zero)
+                {
+                    events.Progress(member, "Waiting until the clients have caught up");
+                    await Task.Delay(settings.Pause, clock, token);
+                }
+
+                isFirst = false;
+                ended(await RunAsync(member, token));
+            },
+            events.HostFailed,
+            (member, failed) => events.HostFailed(member, new EtcdClusterException("MemberNotDisturbed", member, failed.Name)),
+            cancellationToken,
+            step: EtcdQuorumStep.Defragment);
+    }
+
+    private async Task<EtcdDefragmentation> RunAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        EtcdDefragmentation before = Of(await governor.LookAsync([member], cancellationToken), member);
+        long data = before.InUse ?? before.SizeBefore;
+        HostSession? session = null;
+        try
+        {
+            session = await hosts.OpenAsync(member, cancellationToken);
+            await RequireRoomAsync(session, member, data, cancellationToken);
+        }
+        catch (EtcdSshException e) when (!settings.IsOffline)
+        {
+            events.Warning($"Whether the disk of {member} has room for it is not known: {e.Message}");
+        }
+
+        events.Progress(member, "Defragmenting");
+        TimeSpan took;
+        if (settings.IsOffline)
+        {
+            long start = clock.GetTimestamp();
+            await MemberRestart.RunAsync(governor, session!, topology, member, cancellationToken, isDefragmented: true);
+            took = clock.GetElapsedTime(start);
+        }
+        else if (data / _bytesPerSecond > settings.LongestSilence.TotalSeconds)
+        {
+            string time = (data / _bytesPerSecond).ToString("0", CultureInfo.InvariantCulture);
+            throw new EtcdClusterException("EtcdDefragmentationSlow", member.Name, time) { Subject = member };
+        }
+        else
+        {
+            // While it sends a backup, etcd would wait for the end of that, and answer nobody.
+            bool wasSaving = session is not null
+                && (await session.RunAsync("end a backup", BackupUnits.End, BackupEndTime, cancellationToken, repeatable: true))
+                    .ThrowIfFailed().Answer.Value("ended") is not null;
+            try
+            {
+                took = await governor.DefragmentAsync(member, cancellationToken);
+            }
+            finally
+            {
+                if (wasSaving)
+                {
+                    await SaveAgainAsync(member, cancellationToken);
+                }
+            }
+
+            _bytesPerSecond = data / took.TotalSeconds;
+        }
+
+        ClusterView after = await governor.LookAsync([], cancellationToken);
+        return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
+    }
+
+    // The host of who leads now saves the data, and this one's run says so, where its last one was ended.
+    private async Task SaveAgainAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        EtcdMember leader = (await governor.LookAsync([], cancellationToken)).Speaker ?? member;
+        foreach (EtcdMember host in new[] { leader, member }.DistinctBy(m => m.Name))
+        {
+            HostSession session = await hosts.OpenAsync(host, cancellationToken);
+            await session.RunAsync("take the backup", BackupUnits.Start, BackupEndTime, cancellationToken, repeatable: true);
+        }
+    }
+
+    // etcd writes what is in use to a new file beside the old one, and ends where the disk is full.
+    private async Task RequireRoomAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
+    {
+        string path = topology.DataDirectory;
+        var query = new HostQuery<long>($"stat -f -c 'free|%a|%S' -- {PosixShell.Quote(path)}\n", answer =>
+            answer.Rows("free", 2).FirstOrDefault() is [{ } blocks, { } size]
+                ? long.Parse(blocks, CultureInfo.InvariantCulture) * long.Parse(size, CultureInfo.InvariantCulture)
+                : throw answer.Unreadable());
+        long free = await session.AskAsync(query, cancellationToken);
+        if (free < needed)
+        {
+            (string has, string needs) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
+            throw new EtcdClusterException("EtcdDefragmentationNoRoom", member.Name, path, has, needs) { Subject = member };
+        }
+    }
+
+    private static long? QuotaOf(HostEtcd? host) => host is not { Own: [{ } etcd] } ? null
+        : !long.TryParse(etcd.Settings["quota-backend-bytes"], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long quota)
+            || quota == 0 ? EtcdQuota.Default
+        : quota < 0 ? long.MaxValue
+        : quota;
+}

@@ -1,0 +1,27 @@
+using System.Net;
+using EtcdHa.Core.Host;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>etcd listens on the member's address, so it must be one of the host's own.</summary>
+internal sealed class AddressCheck : IHostCheck
+{
+    public HostQuery Query(PreflightSubject subject) => new("""
+        if command -v ip >/dev/null; then ip -o addr show | sed -n 's/.* inet6\{0,1\} \([^ /]*\).*/address|\1/p'
+        else hostname -I | tr ' ' '\n' | sed -n 's/^\(..*\)/address|\1/p'; fi
+        """);
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        IPAddress[] own = [.. answer.Values("address").Where(a => IPAddress.TryParse(a, out _)).Select(IPAddress.Parse)];
+        string others = string.Join(", ", own.Where(a => !IPAddress.IsLoopback(a) && !a.IsIPv6LinkLocal).AsEnumerable());
+        string wanted = subject.Member.Address;
+        yield return own.Length == 0 ? Untold(EtcdHostCheckKind.Address, "its addresses")
+            : own.Contains(IPAddress.Parse(wanted)) ? Pass(EtcdHostCheckKind.Address, $"{wanted} is one of the host's addresses")
+            : Error(
+                EtcdHostCheckKind.Address, $"{wanted} is none of the host's addresses ({others}), so etcd cannot listen on it",
+                "Give the member the address of the host's own interface, or its SSH target the right host; "
+                    + "an address that is translated on the way does not serve.");
+    }
+}

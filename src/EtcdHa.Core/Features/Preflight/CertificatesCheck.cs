@@ -1,0 +1,52 @@
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>Certificates that are there already: the page's, of the staging folder's CA, or something that would be replaced.</summary>
+internal sealed class CertificatesCheck : IHostCheck
+{
+    public HostQuery Query(PreflightSubject subject) => MemberFilesChecker.Query(subject, subject.Expected, subject.Now);
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        string directory = subject.Topology.CertificatesDirectory;
+        IReadOnlyList<CheckedFile> files = answer.Of(MemberFilesChecker.Query(subject, subject.Expected, subject.Now));
+        return OfFiles(files, directory + "/").Select(r => r with { Target = directory });
+    }
+
+    private static IEnumerable<CheckResult> OfFiles(IReadOnlyList<CheckedFile> files, string directory)
+    {
+        EtcdFileCheck[] rows = [.. files.Select(f => f.Row)];
+        if (!rows.Any(r => r.Sha256 is not null) && rows.All(r => r.IsExpected))
+        {
+            return [Pass(EtcdHostCheckKind.Certificates, "none there yet")];
+        }
+
+        if (rows.All(r => r.Passed))
+        {
+            DateTimeOffset first = rows.Min(r => r.NotAfter ?? DateTimeOffset.MaxValue);
+            string text = FormattableString.Invariant($"all there and right; the first one ends {first.UtcDateTime:yyyy-MM-dd}");
+            return [Pass(EtcdHostCheckKind.Certificates, text, first)];
+        }
+
+        return files.SelectMany(f => f.Findings, (file, finding) => (file.Row.Path, Finding: finding))
+            .GroupBy(f => f.Finding, f => f.Path.StartsWith(directory, StringComparison.Ordinal) ? f.Path[directory.Length..] : f.Path)
+            .Select(group => OfFinding(group.Key, $"{group.Key}: {string.Join(", ", group)}"));
+    }
+
+    private static CheckResult OfFinding(FileFinding finding, string text)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Certificates;
+        return finding.Kind switch
+        {
+            FileFindingKind.Authority => Error(
+                Kind, text, "Use the staging folder this host's cluster was built with; "
+                    + "or, if that cluster is to go, move its certificates aside on the host."),
+            FileFindingKind.Unexpected => Warn(Kind, text, "Remove it by hand, unless it belongs there."),
+            FileFindingKind.Absent => Warn(Kind, text, "Copy-EtcdMemberFiles brings it.") with { IsMended = true },
+            _ => Warn(Kind, text, "Copy-EtcdMemberFiles replaces it.") with { IsMended = true },
+        };
+    }
+}

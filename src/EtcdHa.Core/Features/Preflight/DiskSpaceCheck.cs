@@ -1,0 +1,73 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>Free bytes and inodes where files are placed, where etcd writes, and where the kubelet works.</summary>
+internal sealed class DiskSpaceCheck : IHostCheck
+{
+    private const string KubeletDirectory = "/var/lib/kubelet";
+    private const long MiB = 1024 * 1024;
+    private const long FewInodes = 1000;
+    private const long NoInodes = 50;
+
+    // What the member holds already is not missing to it.
+    public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
+        for path in {{PosixShell.Join(Paths(subject))}}; do
+            printf 'space|%s|%s\n' "$(stat -f -c '%a|%S|%d|%c' -- "$(nearest "$path")")" "$path"
+        done
+        member={{PosixShell.Quote(UnixPath.Join(subject.Topology.DataDirectory, "member"))}}
+        if [ -d "$member" ]; then printf 'member-kib|%s\n' "$(du -sk -- "$member" | cut -f1)"; fi
+        """.ReplaceLineEndings("\n"));
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        string[][] rows = [.. answer.Rows("space", 5)];
+        long held = 1024 * Number(answer.Value("member-kib")) ?? 0;
+        foreach (string path in Paths(subject))
+        {
+            long?[] numbers = rows.FirstOrDefault(r => r[4] == path) is { } row ? [.. row.Take(4).Select(Number)] : [];
+            long own = path == subject.Topology.DataDirectory ? held : 0;
+            yield return (numbers is [{ } blocks, { } size, { } inodes, { } allInodes]
+                ? OfPath(subject, path, blocks * size, own, allInodes == 0 ? null : inodes)
+                : Untold(EtcdHostCheckKind.DiskSpace, "how much is free for " + path)) with
+            { Target = path };
+        }
+    }
+
+    private static CheckResult OfPath(PreflightSubject subject, string path, long free, long held, long? inodes)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.DiskSpace;
+        bool isData = path == subject.Topology.DataDirectory;
+        (long needed, long wanted) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
+            : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
+            : (4 * MiB, 16 * MiB);
+        string told = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
+        string room = $"Make room in the file system of {path}";
+        CheckResult result = free + held < needed || inodes < NoInodes
+            ? Error(Kind, $"{told}; {Size(needed)} and {NoInodes} inodes are the least", $"{room}.")
+            : inodes < FewInodes
+                ? Warn(Kind, $"{told}: few inodes", $"Remove files from the file system of {path}, or make it anew with more inodes.")
+            : free + held >= wanted ? Pass(Kind, told)
+            : isData ? Warn(
+                Kind, $"{told}; {Size(wanted)} are advised, three times etcd's quota: database, snapshots, defragmentation",
+                $"{room}, or lower {EtcdQuota.Flag}.")
+            : Warn(Kind, $"{told}; {Size(wanted)} are advised", $"{room}.");
+        return result with { Value = free };
+    }
+
+    private static string[] Paths(PreflightSubject subject)
+        => [UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), subject.Topology.DataDirectory, KubeletDirectory];
+
+    // 0 is etcd's word for its default.
+    private static string Size(long bytes) => bytes >= 1024 * MiB
+        ? string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * MiB):0.#} GiB")
+        : string.Create(CultureInfo.InvariantCulture, $"{bytes / (double)MiB:0.#} MiB");
+
+    private static long? Number(string? text)
+        => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+}

@@ -1,0 +1,44 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>The kubelet ends where inotify has nothing left for root: "Failed to start cAdvisor: inotify_init: too many open files", or
+/// "inotify_add_watch …: no space left on device".</summary>
+internal sealed class InotifyCheck : IHostCheck
+{
+    // One each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
+    private const int KubeletInstances = 5;
+
+    // A shell's read takes a byte at a time, and these files give the first one only.
+    public HostQuery Query(PreflightSubject subject) => new("""
+        set -- $(cat /proc/sys/fs/inotify/max_user_instances /proc/sys/fs/inotify/max_user_watches)
+        used=$(find /proc/[0-9]*/fd -user 0 -lname 'anon_inode:*inotify*' 2>/dev/null | wc -l)
+        printf 'inotify|%s|%s|%s|%s\n' "$1" "$used" "$2" "$(find /sys/fs/cgroup -type d | wc -l)"
+        """) { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Inotify;
+        const string Remedy = "sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288, "
+            + "and the same two settings in a file of /etc/sysctl.d.";
+        long[] told = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
+            .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];
+        if (told is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])
+        {
+            yield return Untold(Kind, "its limits of inotify");
+            yield break;
+        }
+
+        // The kubelet watches every cgroup, and systemd does, too. What a running one has is among those in use.
+        bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
+        yield return !isRunning && instances < used + KubeletInstances ? Warn(
+                Kind, $"fs.inotify.max_user_instances is {instances}, and root has {used}; the kubelet needs {KubeletInstances} more",
+                Remedy)
+            : !isRunning && watches < 2 * cgroups ? Warn(
+                Kind, $"fs.inotify.max_user_watches is {watches}, and the kubelet and systemd watch {cgroups} cgroups each", Remedy)
+            : Pass(Kind, $"{instances} instances and {watches} watches");
+    }
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Net;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>A TCP socket somebody listens on.</summary>
+/// <param name="Address">The address; null: every one.</param>
+/// <param name="ProcessId">Who; null when it could not be told.</param>
+internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int? ProcessId)
+{
+    public static IEnumerable<ListeningSocket> Read(RemoteAnswer answer)
+        => answer.Values("ss").Select(ReadSs).Concat(answer.Values("tcp").Select(ReadProc)).OfType<ListeningSocket>();
+
+    /// <summary>Whether it keeps another from listening there.</summary>
+    public bool Holds(IPAddress address, int port) => Port == port && (Address is null || Address.Equals(address));
+
+    /// <summary>Reads a line of <c>ss -ltnp</c>; null for the heading and what is none.</summary>
+    public static ListeningSocket? ReadSs(string line)
+    {
+        Match match = SsLine().Match(line);
+        Match pid = Pid().Match(line);
+        return match.Success
+            ? new(AddressOf(match.Groups[1].Value), Number(match.Groups[2]), pid.Success ? Number(pid.Groups[1]) : null)
+            : null;
+    }
+
+    /// <summary>Reads a line of /proc/net/tcp or tcp6, for hosts without ss; null when nobody listens on it. It names no process.</summary>
+    public static ListeningSocket? ReadProc(string line)
+    {
+        Match match = ProcLine().Match(line);
+        if (!match.Success)
+        {
+            return null;
+        }
+
+        int port = int.Parse(match.Groups[2].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        return new(Specific(ReadAddress(match.Groups[1].Value)), port, null);
+    }
+
+    /// <summary>An address as /proc/net/tcp and tcp6 write it: words of four bytes in the machine's order, which is little endian wherever
+    /// etcd is supported.</summary>
+    public static IPAddress ReadAddress(string hex)
+    {
+        var address = new IPAddress([.. Convert.FromHexString(hex).Chunk(4).SelectMany(Enumerable.Reverse)]);
+        return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+    }
+
+    // "*", "0.0.0.0", "[::]", "127.0.0.53%lo", "[fe80::1]%eth0".
+    private static IPAddress? AddressOf(string text)
+        => IPAddress.TryParse(text.Split('%')[0].Trim('[', ']'), out IPAddress? address) ? Specific(address) : null;
+
+    private static IPAddress? Specific(IPAddress address)
+    {
+        IPAddress plain = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        return plain.Equals(IPAddress.Any) || plain.Equals(IPAddress.IPv6Any) ? null : plain;
+    }
+
+    private static int Number(Group digits) => int.Parse(digits.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"\ALISTEN\s+[0-9]+\s+[0-9]+\s+(\S+):([0-9]{1,5})\s", RegexOptions.CultureInvariant)]
+    private static partial Regex SsLine();
+
+    [GeneratedRegex(@"pid=([0-9]{1,9})\b", RegexOptions.CultureInvariant)]
+    private static partial Regex Pid();
+
+    [GeneratedRegex(@"\A\s*[0-9]+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) [0-9A-F]+:0000 0A ", RegexOptions.CultureInvariant)]
+    private static partial Regex ProcLine();
+}

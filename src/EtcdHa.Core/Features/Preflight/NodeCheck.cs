@@ -1,0 +1,26 @@
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>The host's name, which is part of the name of etcd's pod, and its cgroups.</summary>
+internal sealed class NodeCheck : IHostCheck
+{
+    public HostQuery Query(PreflightSubject subject) => KubeletFacts.Query;
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        KubeletFacts facts = answer.Of(KubeletFacts.Query);
+        var unmet = KubeletDemands.Unmet(subject, subject.Kubelet, facts).ToDictionary();
+        CheckResult Result(EtcdHostCheckKind kind, CheckResult passed)
+            => unmet.TryGetValue(kind, out EtcdHostException? error) ? Of(kind, error, subject.HostName) : passed;
+        yield return Result(
+            EtcdHostCheckKind.NodeName,
+            facts.HostName is { } name ? Pass(EtcdHostCheckKind.NodeName, name, name) : Untold(EtcdHostCheckKind.NodeName, "its name"));
+        yield return Result(
+            EtcdHostCheckKind.CgroupVersion,
+            facts.CgroupVersion is { } version ? Pass(EtcdHostCheckKind.CgroupVersion, $"cgroup {version}", version)
+                : Untold(EtcdHostCheckKind.CgroupVersion, "its version of cgroups"));
+    }
+}

@@ -1,0 +1,111 @@
+using System.Globalization;
+using System.Net;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>The ports etcd listens on are free, or held by this member's own etcd; and no other etcd runs on the host.</summary>
+internal sealed class PortCheck : IHostCheck
+{
+    // A process's command line may hold secrets, so only etcd's name and directory are read from it.
+    public HostQuery Query(PreflightSubject subject) => new(HostProcesses.UidFunction + $$"""
+        owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
+        ports={{PosixShell.Quote(string.Join('|', Wanted(subject).Select(w => w.Key.Port).Distinct()))}}
+        if command -v ss >/dev/null; then sockets=$(ss -ltnp | grep -E ":($ports) |\"etcd\"") || sockets=; name=ss
+        else sockets=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null) || sockets=; name=tcp; fi
+        echo 'sockets|'
+        printf '%s\n' "$sockets" | sed "s/^/$name|/"
+        for pid in $(printf '%s\n' "$sockets" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
+            program=$(cat "/proc/$pid/comm" 2>/dev/null) || continue
+            unit=$(sed -n -e 's/^[0-9]*:name=systemd:.*\/\([^/]*\.[a-z]*\)$/\1/p' -e 's/^0::.*\/\([^/]*\.[a-z]*\)$/\1/p' \
+                "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
+            user=$(uid "$pid")
+            arguments=$({ tr '\000' '\n' < "/proc/$pid/cmdline"; } 2>/dev/null) || continue
+            # It has ended meanwhile, and what was read of it is nothing.
+            [ -n "$arguments" ] || continue
+            printf 'process|%s|%s|%s\n' "$pid" "$unit" "$program"
+            [ "$program" = etcd ] || continue
+            case $user in 0 | "$owner") ;; *) printf 'etcd|%s|user|%s\n' "$pid" "$user" ;; esac
+            printf '%s\n' "$arguments" |
+                sed -n -e '/^--*\(name\|data-dir\)$/{' -e N -e 's/\n/=/' -e '}' -e "s/^--*\(name\|data-dir\)=/etcd|$pid|\1|/p"
+        done
+        """.ReplaceLineEndings("\n"))
+    {
+        Needs = [HostEtcd.ManifestQuery],
+    };
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        if (answer.Value("sockets") is null)
+        {
+            return [Untold(EtcdHostCheckKind.Port, "who listens on its ports")];
+        }
+
+        Listener[] listeners = [.. Listeners(subject, answer)];
+
+        // A process that is not there any more holds no port: an etcd that fails at each start comes and goes.
+        ListeningSocket[] sockets =
+            [.. ListeningSocket.Read(answer).Where(s => s.ProcessId is not { } id || Array.Exists(listeners, l => l.Id == id))];
+        string others = string.Join(", ", listeners.Where(l => l is { IsEtcd: true, IsMember: false }).Select(l => l.Text));
+        return
+        [
+            .. Wanted(subject).Select(wanted => OfPort(
+                subject, wanted.Key, Array.Find(sockets, s => wanted.Any(w => s.Holds(IPAddress.Parse(w.Host), w.Port))), listeners)),
+            others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
+                : Warn(
+                    EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,
+                    "Stop it and disable its unit, unless it is meant to be there: "
+                        + "both use the same disk, and clients may take one for the other."),
+        ];
+    }
+
+    // One port for metrics may be wanted at several addresses.
+    private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Wanted(PreflightSubject subject)
+        => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
+
+    // What another user calls etcd is not the member's, whatever its arguments say.
+    private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
+    {
+        ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
+        PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? FoundPod.Read(manifest)?.Volumes : null;
+        foreach (string[] fields in answer.Rows("process", 3))
+        {
+            string? Told(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
+            (string id, string unit, string program) = (fields[0], fields[1], fields[2]);
+            (string? user, string? name, string? data) = (Told("user"), Told("name"), Told("data-dir"));
+            data = data is null ? null : volumes?.HostPath(data) ?? data;
+            bool isEtcd = program == "etcd";
+            yield return new(
+                int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0,
+                $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
+                    + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown place"})" : ")"),
+                isEtcd,
+                isEtcd && user is null && name == subject.Member.Name && data == subject.Topology.DataDirectory);
+        }
+    }
+
+    private static CheckResult OfPort(
+        PreflightSubject subject, (string Use, int Port) wanted, ListeningSocket? socket, Listener[] listeners)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Port;
+        string target = wanted.Port.ToString(CultureInfo.InvariantCulture);
+        string port = $"the {wanted.Use} port {target}";
+        string another = $"give the member another {wanted.Use} port.";
+        Listener? holder = socket?.ProcessId is { } id ? Array.Find(listeners, l => l.Id == id) : null;
+        CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
+            : holder is null ? Error(
+                Kind, $"{port} is in use; the host does not tell by which process",
+                $"Find the process with ss -ltnp (package iproute2) and end it, or {another}")
+            : holder.IsMember ? Pass(Kind, $"{port} is held by {subject.Member.Name}'s own etcd, process {holder.Id}")
+            : Error(
+                Kind, $"{port} is held by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
+                $"End that process, and what starts it, or {another}");
+        return result with { Target = target, Value = holder?.Id };
+    }
+
+    private sealed record Listener(int Id, string Text, bool IsEtcd, bool IsMember);
+}

@@ -1,0 +1,81 @@
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>The container runtime the kubelet is to use, and its cgroup driver: the kubelet's own must be the same.</summary>
+internal sealed class RuntimeCheck : IHostCheck
+{
+    // What the kubelet is told already, by EtcdHa or by hand: the last line counts, as a flag goes before the file.
+    public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
+        for file in {{PosixShell.Join(KubeletOptions.PageConfigPath, subject.Kubelet.ConfigPath)}}; do
+            if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi
+        done
+        drop_in={{PosixShell.Quote(subject.Kubelet.DropInPath)}}
+        if [ -f "$drop_in" ]; then sed -n 's/.*--cgroup-driver=\([a-z]*\).*/kubelet-driver|\1/p' "$drop_in"; fi
+        """.ReplaceLineEndings("\n")) { Needs = [KubeletFacts.Query] };
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        KubeletFacts facts = answer.Of(KubeletFacts.Query);
+        if (facts.Runtimes.Count == 0)
+        {
+            return [Error(
+                EtcdHostCheckKind.ContainerRuntime, "no container runtime's socket was found, so the kubelet cannot start etcd",
+                "Install and start containerd or CRI-O, or Docker with cri-dockerd.")];
+        }
+
+        try
+        {
+            KubeletSettings settings = KubeletChoice.Decide(
+                subject.HostName, subject.Kubelet, facts.Version, subject.Topology.KubernetesVersion, facts.Runtimes);
+            FoundRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.Runtime == settings.Runtime);
+            return OfSettings(settings, runtime, answer.Values("kubelet-driver").LastOrDefault());
+        }
+        catch (EtcdHostException e)
+        {
+            EtcdHostCheckKind kind = e.ErrorId switch
+            {
+                "CgroupDriverMismatch" => EtcdHostCheckKind.CgroupDriver,
+                "KubeletSettingWithoutFile" or "KubeletFlagRemoved" or "KubeletFieldUnknown" => EtcdHostCheckKind.Kubelet,
+                _ => EtcdHostCheckKind.ContainerRuntime,
+            };
+            return [CheckResult.Of(kind, e, subject.HostName)];
+        }
+    }
+
+    private static IEnumerable<CheckResult> OfSettings(KubeletSettings settings, FoundRuntime? runtime, string? configured)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.ContainerRuntime;
+        const EtcdHostCheckKind Driver = EtcdHostCheckKind.CgroupDriver;
+        foreach (string warning in settings.Warnings)
+        {
+            yield return Warn(
+                Kind, warning.TrimEnd('.'),
+                "Look at the host's container runtime, or name it in kubelet.containerRuntimeEndpoint of the topology.");
+        }
+
+        if (runtime is null)
+        {
+            yield break;
+        }
+
+        string version = runtime.Version is null ? "" : " " + runtime.Version;
+        yield return Pass(Kind, $"{runtime.Runtime}{version} at {runtime.Endpoint}", runtime.Runtime.ToString());
+        bool isTold = runtime.TellsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
+        if (runtime.CgroupDriver is { } driver)
+        {
+            yield return configured == driver ? Pass(Driver, $"{driver}, in kubelet and runtime", driver)
+                : configured is null || isTold ? Pass(Driver, $"{driver} in the runtime; the kubelet takes it over", driver)
+                : Error(
+                    Driver, $"the kubelet is configured for {configured}, but {runtime.Runtime} has {driver}",
+                    $"Install-EtcdKubeletService gives the kubelet {driver}; "
+                        + $"or set {configured} in {runtime.DriverSetting} and restart the runtime.")
+                    with
+                { Value = driver, ErrorId = "CgroupDriverMismatch" };
+        }
+    }
+}

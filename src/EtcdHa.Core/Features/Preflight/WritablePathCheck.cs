@@ -1,0 +1,87 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Features.Preflight.CheckResult;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>
+/// Root can write where files are placed, and the SSH user in their home: tried with a directory and a file that go again, as a mount
+/// option, an attribute or a security module shows in no mode. Nothing is tried in the manifest folder, of which the kubelet runs every
+/// file.
+/// </summary>
+internal sealed class WritablePathCheck : IHostCheck
+{
+    private const string Home = "~";
+
+    // The manifest folder is asked for by a program: busybox's own test takes root to be able to write anywhere.
+    public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + PreflightFunctions.LastLine + $$"""
+        read -r id < /proc/sys/kernel/random/uuid
+        probe= as=
+        {{PosixShell.AtExit("[ -z \"$probe\" ] || $as rm -rf -- \"$probe\"")}}
+        writable() {
+            place=$(nearest "$1")
+            if [ "$as $place" != "${tried-}" ]; then
+                probe=$place/.etcdha.$id tried="$as $place"
+                try='mkdir -- "$1" || exit; printf x > "$1/probe"; code=$?; rm -rf -- "$1"; exit "$code"'
+                if said=$($as sh -c "$try" sh "$probe" 2>&1); then said=; else said=$(printf '%s\n' "${said:-failed}" | last_line); fi
+                probe=
+            fi
+            printf 'writable|%s|%s\n' "$said" "$2"
+        }
+        for path in {{PosixShell.Join(Paths(subject))}}; do
+            case $path in '~') as=as_user; writable "$home" "$path"; as= ;; *) writable "$path" "$path" ;; esac
+        done
+        if [ -d {{EtcdTopology.DefaultManifestDirectory}} ]; then
+            if env test -w {{EtcdTopology.DefaultManifestDirectory}}; then said=; else said='Read-only file system'; fi
+            printf 'writable|%s|%s\n' "$said" {{EtcdTopology.DefaultManifestDirectory}}
+        fi
+        """.ReplaceLineEndings("\n"));
+
+    public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
+    {
+        string[][] rows = [.. answer.Rows("writable", 2)];
+        foreach (string path in Paths(subject).Append(EtcdTopology.DefaultManifestDirectory))
+        {
+            string resolved = answer.State.Resolve(path);
+            if (rows.FirstOrDefault(r => r[1] == path) is { } row)
+            {
+                yield return OfAnswer(resolved, path == Home ? answer.State.User : "root", row[0]) with { Target = resolved };
+            }
+            else if (path != EtcdTopology.DefaultManifestDirectory)
+            {
+                yield return Untold(EtcdHostCheckKind.WritablePath, $"whether {resolved} can be written to") with { Target = resolved };
+            }
+        }
+    }
+
+    private static CheckResult OfAnswer(string path, string user, string said)
+    {
+        if (said.Length == 0)
+        {
+            return Pass(EtcdHostCheckKind.WritablePath, $"{path} can be written to");
+        }
+
+        string reason = ReachabilityCheck.Reason(said);
+        bool isDenied = reason.Contains("denied", StringComparison.OrdinalIgnoreCase)
+            || reason.Contains("not permitted", StringComparison.OrdinalIgnoreCase);
+        return Error(
+            EtcdHostCheckKind.WritablePath,
+            $"{user} cannot write to {path}: {reason}",
+            !isDenied ? "Remount the file system writable and make room in it; see findmnt -T and df."
+                : user == "root"
+                    ? "Root is denied by SELinux, AppArmor or an immutable attribute: "
+                        + "see ausearch -m avc -ts recent, journalctl -k and lsattr -d."
+                : "The home directory must be there and belong to the SSH user, whose kubeadmcfg.yaml lies in it: see ls -ld.");
+    }
+
+    private static string[] Paths(PreflightSubject subject) =>
+    [
+        Home,
+        UnixPath.Parent(EtcdTopology.DefaultManifestDirectory),
+        subject.Topology.CertificatesDirectory,
+        subject.Topology.DataDirectory,
+        UnixPath.Parent(subject.Kubelet.DropInPath),
+        "/var/lib/kubelet",
+    ];
+}

@@ -1,0 +1,142 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>Gives one member data made of a snapshot. All is made ready beside the old data first; only then that is moved aside, and the
+/// new renamed into its place. Each step may be cut at any moment and done again.</summary>
+/// <param name="site">The member as it is to be: the topology has the new token.</param>
+internal sealed class DataRestorer(HostSession session, MemberSite site)
+{
+    private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LongTime = TimeSpan.FromMinutes(30);
+
+    private EtcdTopology Topology => site.Topology;
+
+    private string Begin => $"folder={PosixShell.Quote(RestoreMark.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
+
+    /// <summary>Writes down what is restored. What another restore left in its folder goes; a folder that is none of ours is moved
+    /// aside.</summary>
+    public Task MarkAsync(string source, RestoreRevisions revisions, CancellationToken cancellationToken) => ChangeAsync(
+        "begin the restore",
+        $$"""
+        mark={{PosixShell.Quote($"{Topology.InitialClusterToken}|{source}|{revisions.NewestKnown}|{revisions.First}")}}
+        if [ "$(cat -- "$folder/mark" 2>/dev/null)" != "$mark" ]; then
+            if [ -e "$folder" ] && [ ! -f "$folder/mark" ]; then mv -T -- "$folder" "$folder.$(date -u +%Y%m%dT%H%M%SZ)"; fi
+            rm -rf -- "$folder"
+            mkdir -p -- "$folder"
+            printf '%s\n' "$mark" > "$folder/mark.part"
+            sync -- "$folder/mark.part"
+            mv -T -- "$folder/mark.part" "$folder/mark"
+        fi
+
+        """,
+        ShortTime, cancellationToken);
+
+    /// <summary>Takes the member's own database for the snapshot. Its etcd has ended for good: the file stays as it is.</summary>
+    public Task KeepDatabaseAsync(CancellationToken cancellationToken) => ChangeAsync(
+        "keep the member's data",
+        "if [ -e \"$data/member/snap/db\" ]; then ln -f -- \"$data/member/snap/db\" \"$folder/snapshot.db\"; fi\n",
+        ShortTime, cancellationToken);
+
+    /// <summary>Removes what was made of another file: a member's data may have grown since a restore of it was interrupted.</summary>
+    public Task KeepOnlyOfAsync(RestoreFile file, CancellationToken cancellationToken) => ChangeAsync(
+        "look what is there of the snapshot",
+        $$"""
+        if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{file.Sha256}} ]; then
+            rm -rf -- "$folder/data"
+            [ "$(sha256sum 2>/dev/null < "$folder/snapshot.db" | cut -c1-64)" = {{file.Sha256}} ] || rm -f -- "$folder/snapshot.db"
+            echo {{file.Sha256}} > "$folder/sum"
+        fi
+
+        """,
+        LongTime, cancellationToken);
+
+    public async Task UploadAsync(RestoreFile file, CancellationToken cancellationToken)
+    {
+        string part = PosixShell.Quote(UnixPath.Join(RestoreMark.Folder(Topology), "snapshot.part"));
+        await file.UploadAsync(session, part, progress: null, cancellationToken);
+        await ChangeAsync(
+            "check the snapshot",
+            $$"""
+            [ "$(sha256sum < "$folder/snapshot.part" | cut -c1-64)" = {{file.Sha256}} ] || { echo 'its checksum differs' >&2; exit 74; }
+            sync -- "$folder/snapshot.part"
+            mv -T -- "$folder/snapshot.part" "$folder/snapshot.db"
+
+            """,
+            LongTime, cancellationToken);
+    }
+
+    /// <summary>Makes the member's data, beside what it has.</summary>
+    /// <param name="raiseBy">So many revisions are left out, so that clients that watched before see them only grow; 0: none.</param>
+    /// <param name="isSealed">False where etcd would not find its checksum at the end, as in a member's own database.</param>
+    public Task MakeAsync(RestoreTool tool, long raiseBy, bool isSealed, CancellationToken cancellationToken)
+    {
+        string[] words =
+        [
+            tool.Program, "snapshot", "restore", "/restore/snapshot.db", "--data-dir=/restore/making", "--name=" + site.Member.Name,
+            "--initial-cluster=" + Topology.InitialCluster(), "--initial-cluster-token=" + Topology.InitialClusterToken,
+            "--initial-advertise-peer-urls=" + site.Member.PeerUrl(Topology),
+            .. raiseBy > 0
+                ? ["--bump-revision=" + raiseBy.ToString(CultureInfo.InvariantCulture), "--mark-compacted"] : Array.Empty<string>(),
+            .. isSealed ? [] : new[] { "--skip-hash-check" },
+        ];
+        return ChangeAsync(
+            "restore the snapshot",
+            $$"""
+            {{tool.Functions}}rm -rf -- "$folder/making"
+            run {{PosixShell.Join(words)}} >&2
+            find "$folder/making" -exec sync -- {} +
+            mv -T -- "$folder/making" "$folder/data"
+
+            """,
+            LongTime, cancellationToken);
+    }
+
+    /// <summary>Moves the old data aside, and the new into its place. No etcd runs.</summary>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: one does; nothing was moved.</exception>
+    public async Task PutAsync(CancellationToken cancellationToken)
+    {
+        string log = MemberSteps.WalDirectory(Topology, site.Member);
+        RemoteOutput answer = await session.ChangeAsync(
+            "put the restored data into its place",
+            AsideScript.Functions + Script($$"""
+                log={{PosixShell.Quote(log)}}
+                data_aside "$data" "$log"
+                {{AsideScript.MakeRoom}}
+                case $log in
+                    "$data"/member/*) ;;
+                    *)  if [ -e "$folder/data/member/wal" ]; then
+                            aside "$log" "$log.$stamp"
+                            mkdir -p -- "${log%/*}"
+                            mv -T -- "$folder/data/member/wal" "$log"
+                            sync -- "${log%/*}/"
+                        fi ;;
+                esac
+                mv -T -- "$folder/data/member" "$data/member"
+                sync -- "$data/"
+                rm -rf -- "$folder/data"
+
+                """),
+            ShortTime, cancellationToken);
+        _ = answer.ExitCode == AsideScript.InUse
+            ? throw new EtcdHostException("DataDirectoryInUse", session.HostName, Topology.DataDirectory) { Subject = site.Member }
+            : answer.ThrowIfFailed();
+    }
+
+    /// <summary>Writes down that members may run with the new data from now on, unless a run that was interrupted has cleaned up
+    /// here.</summary>
+    public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
+        "begin to start the members", "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
+        cancellationToken);
+
+    private string Script(string text) => Begin + text.ReplaceLineEndings("\n");
+
+    private async Task ChangeAsync(string what, string script, TimeSpan time, CancellationToken cancellationToken)
+        => (await session.ChangeAsync(what, Script(script), time, cancellationToken)).ThrowIfNotWritten();
+}

@@ -1,0 +1,142 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>Finds what could bring a cluster back, and changes nothing.</summary>
+internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts, IClusterHealth health, TimeProvider clock)
+{
+    private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(15);
+
+    /// <param name="snapshots">Those that are whole; another cluster's is shown as no way.</param>
+    /// <returns>The ways, best first; empty when all members serve.</returns>
+    public async Task<IReadOnlyList<EtcdRecoveryOption>> FindAsync(
+        IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
+    {
+        EtcdQuorum now = (await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken)).Quorum;
+        Site[] sites = await Task.WhenAll(topology.Members.Select(m => SeeAsync(m, now, cancellationToken)));
+        if (now.HasQuorum == true)
+        {
+            return [.. sites.Where(s => s.Service != EtcdMemberService.Serving).Select(s => s.CanStart ? Start([s]) : Repair(s))];
+        }
+
+        // Whoever cannot be asked may have all its data.
+        Site[] able = [.. sites.Where(s => s.Data is null), .. DataGroup.Largest(sites, s => s.Data)];
+        bool mayServe = able.Length > topology.Members.Count / 2;
+        ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
+        IEnumerable<EtcdRecoveryOption> survivors = sites.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
+        return
+        [
+            .. mayServe ? [Start(able)] : Array.Empty<EtcdRecoveryOption>(),
+            .. NewestFirst([.. survivors, .. files[EtcdRecoveryWay.RestoreFromSnapshot]]),
+            .. sites.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Nothing),
+            .. files[EtcdRecoveryWay.None],
+        ];
+    }
+
+    // By what is in the data, never by a file's time. The revision counts first: term and index begin anew with each restore.
+    private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
+    {
+        long? newest = all.Max(o => o.Revision);
+        return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { Loses = o.Loses + Between(o.Revision, newest) });
+    }
+
+    private async Task<Site> SeeAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
+    {
+        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
+        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        HostQuery<Seen> all = new("", answer => new(answer.Of(data), answer.Of(size), answer.Of(etcd))) { Needs = [data, size, etcd] };
+        EtcdQuorumMember? found = now.Members.FirstOrDefault(m => m.Member == member);
+        Seen? seen = await hosts.TryAskAsync(member, all, HostTime, cancellationToken);
+        if (seen is not null && NextStartRule.DataUnavailable(hosts.NameOf(member), topology, member, seen.Etcd) is { } obstacle)
+        {
+            return new(member, found?.Service ?? EtcdMemberService.NotServing, "", null, null) { Obstacle = obstacle };
+        }
+
+        return new(member, found?.Service ?? EtcdMemberService.NotServing, found?.Reason ?? "", seen?.Data, seen?.Size)
+        {
+            Position = seen?.Size is null || found?.Service == EtcdMemberService.Serving
+                ? null : await HostDatabase.PositionAsync(hosts, member, HostDatabase.PathOf(topology), cancellationToken),
+        };
+    }
+
+    private EtcdRecoveryOption Start(IReadOnlyList<Site> sites) => new()
+    {
+        Topology = topology,
+        Way = EtcdRecoveryWay.Start,
+        Source = string.Join(", ", sites.Select(s => s.Member.Name)),
+        Has = string.Join("; ", sites.Select(s => $"{s.Member.Name}: {s.Has(topology)}")),
+        Command = sites.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
+    };
+
+    private EtcdRecoveryOption Repair(Site site) => Of(site, EtcdRecoveryWay.Repair) with
+    {
+        Command = $"$topology | Repair-EtcdMember -Member {site.Member.Name}",
+    };
+
+    private EtcdRecoveryOption FromMember(Site site) => Of(site, EtcdRecoveryWay.RestoreFromMember) with
+    {
+        Loses = site.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
+        Command = $"$topology | Restore-EtcdCluster -FromMember {site.Member.Name} -ClusterName '{topology}'",
+    };
+
+    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, topology) is { } why
+        ? new() { Topology = topology, Way = EtcdRecoveryWay.None, Source = snapshot.Path, Has = why }
+        : new()
+        {
+            Topology = topology,
+            Way = EtcdRecoveryWay.RestoreFromSnapshot,
+            Source = snapshot.Path,
+            Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
+            Loses = "what was written since",
+            Revision = DataPosition.Of(snapshot).Revision,
+            Index = snapshot.ConsistentIndex,
+            Term = snapshot.Term,
+            WrittenAt = new BackupFiles(snapshot.Path).Read()?.Time,
+            Size = snapshot.DatabaseSize,
+            Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{topology}'"
+                + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -AllowUnproven"),
+        };
+
+    private EtcdRecoveryOption Nothing(Site site) => Of(site, EtcdRecoveryWay.None);
+
+    private EtcdRecoveryOption Of(Site site, EtcdRecoveryWay way) => new()
+    {
+        Topology = topology,
+        Way = way,
+        Source = site.Member.Name,
+        Has = site.Has(topology),
+        Revision = site.Position?.Revision,
+        Index = site.Position?.Index,
+        Term = site.Position?.Term,
+        WrittenAt = site.Data?.WrittenAt,
+        Size = site.Size,
+    };
+
+    private static string Between(long? revision, long? newest)
+        => revision is null ? "" : $", after revision {revision}" + (newest > revision ? $" and up to {newest} at least" : "");
+
+    private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
+
+    // Data: null where the host does not answer, or the data is not where the topology expects it.
+    private sealed record Site(EtcdMember Member, EtcdMemberService Service, string Reason, DataDirectoryState? Data, long? Size)
+    {
+        public DataPosition? Position { get; init; }
+
+        /// <summary>Why the data cannot be inspected on a host that answers.</summary>
+        public EtcdHostException? Obstacle { get; init; }
+
+        /// <summary>Its host is away, or nothing runs on it though its data is there.</summary>
+        public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdMemberService.NotServing);
+
+        public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
+            : Data is null ? $"its host does not answer ({Reason})"
+            : DataDirectoryJudgement.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
+            : "no data";
+    }
+}

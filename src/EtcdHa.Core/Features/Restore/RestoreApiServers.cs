@@ -1,0 +1,103 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>Restarts the API servers after a restore, because their caches hold data from before it. A problem with the control plane never
+/// stops the restore of etcd; it is reported afterwards.</summary>
+/// <param name="open">Connects to a control plane host.</param>
+internal sealed class RestoreApiServers(
+    EtcdTopology topology, Func<EtcdSshTarget, CancellationToken, Task<ApiServerHost>> open, TimeSpan timeout, RunEvents events,
+    TimeProvider clock) : IAsyncDisposable
+{
+    private readonly List<ApiServerHost> _opened = [];
+    private readonly List<ApiServerHost> _servers = [];
+    private readonly List<string> _restarted = [];
+    private readonly List<(string Host, EtcdHaException Error)> _failures = [];
+
+    /// <summary>The end of the restore's confirmation.</summary>
+    public string Effect => new ApiServerRollout(_servers, timeout, clock).EffectOf(Restartable);
+
+    /// <summary>What the operator still has to restart.</summary>
+    public string Advice => "etcd was restored. "
+        + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
+            : "No API server was restarted. Restart all of them now. ")
+        + "The other Kubernetes components also cache data from before the restore. On each control plane host, run "
+        + "'sudo kill $(pidof kube-controller-manager kube-scheduler)'; the kubelet starts them again. Then run "
+        + "'sudo systemctl restart kubelet' on every node, and restart operators and other controllers with 'kubectl rollout restart'.";
+
+    /// <summary>The error to report after <see cref="RestartAsync"/>; null if every API server was restarted.</summary>
+    public EtcdClusterException? Failure
+    {
+        get
+        {
+            string left = string.Join(", ", _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted));
+            string why = string.Join(" ", _failures.Select(f => f.Error.Message));
+            return _failures.Count == 0 ? null
+                : new EtcdClusterException(_failures[0].Error, "RestoredWithoutApiServers", topology, left, why) { Subject = topology };
+        }
+    }
+
+    private ApiServerHost[] Restartable => [.. _servers.Where(server => server.RestartObstacle is null)];
+
+    /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
+    public async Task InspectAsync(CancellationToken cancellationToken)
+    {
+        foreach (EtcdSshTarget target in topology.ControlPlaneHosts())
+        {
+            int known = _servers.Count;
+            try
+            {
+                _opened.Add(await open(target, cancellationToken));
+                await InspectAsync(_opened[^1], cancellationToken);
+            }
+            catch (EtcdHaException e)
+            {
+                bool isInspected = _servers.Count > known;
+                _failures.Add((isInspected ? _servers[^1].HostName : target.ToString(), e));
+                events.Warning($"The API server on {_failures[^1].Host} will not be restarted after the restore. {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Restarts the API servers one at a time. Every failure becomes part of <see cref="Failure"/>.</summary>
+    public async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        // The last ready API server restarts too: a short outage is better than a cache with data from before the restore.
+        _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
+
+        async Task ApplyAsync(ApiServerHost server)
+        {
+            events.Progress(null, $"Restarting the API server on {server.HostName}");
+            await server.RestartAsync(cancellationToken);
+            _restarted.Add(server.HostName);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ApiServerHost host in _opened)
+        {
+            await host.Session.DisposeAsync();
+        }
+    }
+
+    private async Task InspectAsync(ApiServerHost host, CancellationToken cancellationToken)
+    {
+        await host.InspectAsync(cancellationToken);
+
+        // A restore drill on other hosts may use a copy of the production topology, with its control plane hosts.
+        if (host.Found.Manifest is { } manifest
+            && !ControlPlaneLook.UsesMembers((await ControlPlaneLook.OfApiServerAsync(host.Session, topology, cancellationToken)).Rows))
+        {
+            events.Warning($"The API server on {host.HostName} will not be restarted, because it uses no member of {topology}: "
+                + $"{string.Join(", ", manifest.Servers)}. To point it at the restored cluster, run Update-EtcdExternalConfig -Force.");
+        }
+        else if (host.Exists)
+        {
+            _servers.Add(host);
+            host.RequireRestartable();
+        }
+    }
+}

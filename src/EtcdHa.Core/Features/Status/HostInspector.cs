@@ -1,0 +1,108 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+
+namespace EtcdHa.Core.Features.Status;
+
+/// <summary>Looks at a member's host for a report: its system, kubelet, runtime and image, the files of the page's lists and the
+/// certificates in them. Changes nothing.</summary>
+internal static class HostInspector
+{
+    /// <summary>Looks in one round trip, and in a second one at the image. Private keys stay on the host.</summary>
+    public static async Task<ReportedHost> LookAsync(
+        HostSession session, MemberSite site, ExpectedFiles expected, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        HostQuery<IReadOnlyList<CheckedFile>> files = MemberFilesChecker.Query(site, expected, now);
+        HostQuery<KubeletDecision> kubelet = KubeletInstaller.Query(site, site.Kubelet);
+        string desired = EtcdManifest.Write(site.Topology, site.Member);
+        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(site.Topology, site.Member, desired);
+        HostAnswer answer = await session.AskAsync(
+            [files, kubelet, new HostQuery("") { Steps = pod }, ReportLook.Query, HostEtcd.ManifestQuery], cancellationToken);
+
+        // The flags of a member's first start are no drift.
+        string kept = FoundingFlags.Keep(site.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
+        pod = MemberSteps.StaticPod(site.Topology, site.Member, kept);
+        return new ReportedHost(
+            await WithDigestAsync(session, answer, cancellationToken),
+            [
+                .. answer.Of(files).Select(f => File(f.Row)),
+                .. StepComparer.Compare(pod, answer.State).Where(IsOfMember).Select(c => File(site.Member, c, answer.State)),
+                .. KubeletFiles(site.Member, kubelet, answer),
+            ],
+            Certificates(site, expected, answer));
+    }
+
+    // The folders around the manifest and the drop-in are of any owner and mode.
+    private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
+
+    // What the files should say depends on the kubelet; on a host without a fit one they cannot be right.
+    private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
+    {
+        try
+        {
+            return [.. answer.Of(kubelet).Changes.Where(c => IsOfMember(c) || c is { Step: UnitStep, Change: not EtcdChange.Unchanged })
+                .Select(c => File(member, c, answer.State))];
+        }
+        catch (EtcdHostException e)
+        {
+            return [Row(member, MemberSteps.KubeletUnit, [e.Message], PathState.Absent)];
+        }
+    }
+
+    private static ReportFile File(EtcdFileCheck row) => new()
+    {
+        Member = row.Member.Name,
+        Path = row.Path,
+        Right = row.Passed,
+        Findings = row.Findings,
+        Owner = row.Owner,
+        Mode = row.Mode,
+        Sha256 = row.Sha256,
+    };
+
+    private static ReportFile File(EtcdMember member, StepChange change, HostState state) => Row(
+        member,
+        change.Path,
+        change.Change == EtcdChange.Unchanged ? [] : [change.Reason],
+        change.Step is UnitStep ? PathState.Absent : state.Paths[change.Step.Target]);
+
+    private static ReportFile Row(EtcdMember member, string path, IReadOnlyList<string> findings, PathState found) => new()
+    {
+        Member = member.Name,
+        Path = path,
+        Right = findings.Count == 0,
+        Findings = findings,
+        Owner = found.Kind == PathKind.Absent ? null : found.Owner,
+        Mode = found.Kind == PathKind.Absent ? null : StepChange.Octal(found.Mode),
+        Sha256 = found.Kind == PathKind.File ? found.Sha256 : null,
+    };
+
+    private static List<ReportCertificate> Certificates(MemberSite site, ExpectedFiles expected, HostAnswer answer)
+    {
+        string root = site.Topology.CertificatesDirectory;
+        MemberFilesInspection inspected = MemberFilesInspection.Read(answer, KubeadmCertificates.FilesOf(expected.IncludesCaKey));
+        var certificates = new List<ReportCertificate>();
+        foreach (string name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.AuthorityName))
+        {
+            string file = name + ".crt";
+            if (CertificateDocument.TryRead(inspected.Certificate(file) ?? "", out _) is { } document)
+            {
+                certificates.Add(ReportCertificate.Of(document, site.Member, name, UnixPath.Join(root, file)));
+            }
+        }
+
+        return certificates;
+    }
+
+    private static async Task<ReportHost> WithDigestAsync(HostSession session, HostAnswer answer, CancellationToken cancellationToken)
+    {
+        ReportHost host = answer.Of(ReportLook.Query);
+        KubeletFacts facts = answer.Of(KubeletFacts.Query);
+        return host.Image is { } image && await ImagePuller.DigestAsync(session, image, facts, cancellationToken) is { } found
+            ? host with { ImageDigest = found.Digest, ImageTool = found.Tool }
+            : host;
+    }
+}

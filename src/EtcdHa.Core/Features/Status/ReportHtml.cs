@@ -1,0 +1,38 @@
+using EtcdHa.Core.Features.Status.Html;
+
+namespace EtcdHa.Core.Features.Status;
+
+/// <summary>Writes a report as one HTML page that needs nothing else: no script, no font, no picture, no style from elsewhere, and a policy
+/// in it that forbids them. It is made for paper (A4 or Letter) as much as for the screen.</summary>
+internal static class ReportHtml
+{
+    private static readonly Markup Style = new(ReportResource.Read("report.css"));
+
+    /// <summary>The text, with LF.</summary>
+    public static string Write(ClusterReport report)
+    {
+        Markup[] sections =
+        [
+            SummarySection.Write(report), ClusterSection.Write(report), MembersSection.Write(report), PlanSection.Write(report),
+            CertificatesSection.Write(report), FilesSection.Write(report), AboutSection.Write(report),
+        ];
+        return Markup.Of($"""
+            <!DOCTYPE html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8"/>
+            <meta name="viewport" content="width=device-width, initial-scale=1"/>
+            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'"/>
+            <meta name="generator" content="EtcdHa {report.Origin.ModuleVersion}"/>
+            <meta name="color-scheme" content="light dark"/>
+            <title>etcd cluster {report.Cluster.Name}, {ReportText.Day(report.Origin.CreatedAt)}</title>
+            <style>
+            {Style}</style>
+            </head>
+            <body>
+            {Markup.Join(sections)}</body>
+            </html>
+
+            """).Html.ReplaceLineEndings("\n");
+    }
+}

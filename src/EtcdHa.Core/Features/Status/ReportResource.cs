@@ -1,0 +1,10 @@
+namespace EtcdHa.Core.Features.Status;
+
+internal static class ReportResource
+{
+    public static string Read(string name)
+    {
+        using var reader = new StreamReader(typeof(ReportResource).Assembly.GetManifestResourceStream(name)!);
+        return reader.ReadToEnd();
+    }
+}

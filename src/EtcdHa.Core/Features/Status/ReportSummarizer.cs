@@ -1,0 +1,145 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Status;
+
+/// <summary>Finds in a report what is to be read first.</summary>
+internal static class ReportSummarizer
+{
+    // kubeadm's leaves live for a year; a month is enough to renew them in a maintenance window.
+    internal const int FewDays = 30;
+
+    public static ReportSummary Of(ClusterReport report, ReportMaterial material)
+    {
+        EtcdPlanStepResult[]? done = material.Run is null ? null
+            : [.. material.Run.Steps.Where(s => s.Outcome == EtcdPlanStepOutcome.Done)];
+        ReportHealth[] asked = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
+        bool? healthy = asked.Length == 0 ? null : asked.Length == report.Members.Count && asked.All(h => h.Healthy);
+        return new ReportSummary
+        {
+            Healthy = healthy,
+            HealthyMembers = asked.Count(h => h.Healthy),
+            HostsSeen = report.Members.Count(m => m.Host.Problem is null),
+            FilesRight = report.Files.Count(f => f.Right),
+            Changes = done?.Length,
+            Restarts = done?.Count(s => s.Step.RestartsUnit is not null),
+            PendingChanges = material.Pending?.Steps.Count,
+            PendingProblem = material.PendingProblem,
+            FirstExpiry = FirstExpiry(report, material),
+            Findings = [.. Findings(report, material).OrderBy(f => f.Severity)],
+            Notes = material.ControlPlane.Count == 0 ? [ControlPlaneRules.NotListed] : [],
+        };
+    }
+
+    /// <summary>Whole days until a certificate ends; negative when it has ended.</summary>
+    internal static int DaysLeft(ReportCertificate certificate, ReportOrigin origin) => DaysLeft(certificate.NotAfter, origin);
+
+    private static int DaysLeft(DateTimeOffset notAfter, ReportOrigin origin) => (int)Math.Floor((notAfter - origin.CreatedAt).TotalDays);
+
+    private static ReportExpiry? FirstExpiry(ClusterReport report, ReportMaterial material)
+    {
+        IEnumerable<ReportExpiry> ofApiServers = material.ControlPlane.SelectMany(
+            host => host.Certificates.Where(c => c.NotAfter is not null).Select(c => Expiry(c.NotAfter!.Value, c.Name, host.Host)));
+        return report.Certificates.Select(c => Expiry(c.NotAfter, c.Name, c.Member)).Concat(ofApiServers).MinBy(e => e.NotAfter);
+
+        ReportExpiry Expiry(DateTimeOffset notAfter, string name, string where)
+            => new(notAfter, DaysLeft(notAfter, report.Origin), name, where);
+    }
+
+    private static IEnumerable<ReportFinding> Findings(ClusterReport report, ReportMaterial material)
+    {
+        if (material.HealthProblem is { } notAsked)
+        {
+            yield return new(ReportSeverity.Warning, null, $"the health was not asked: {notAsked}");
+        }
+
+        if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
+        {
+            yield return new(ReportSeverity.Problem, null, $"the run ended {run.Outcome}: {run.Reason}");
+        }
+
+        if (material.Pending is { IsEmpty: false } pending)
+        {
+            yield return new(ReportSeverity.Warning, null, $"the hosts differ from the topology. {pending.Summary}");
+        }
+
+        foreach (ReportMember member in report.Members)
+        {
+            if (member.Host.Problem is { } problem)
+            {
+                yield return new(ReportSeverity.Problem, member.Name, $"the host could not be looked at: {problem}");
+            }
+            else if (member.Host.KubeletState is { } state and not "active (running)")
+            {
+                yield return new(ReportSeverity.Problem, member.Name, $"the kubelet is {state}");
+            }
+
+            if (member.Health is { Healthy: false } health)
+            {
+                string why = health.Error ?? string.Join(", ", health.Alarms);
+                yield return new(ReportSeverity.Problem, member.Name, $"{health.Endpoint} is not healthy: {why}");
+            }
+
+            if (member.Health?.Warning is { } warning)
+            {
+                yield return new(ReportSeverity.Warning, member.Name, warning);
+            }
+
+            if (member.Host.Image is { } image && image != report.Cluster.Image)
+            {
+                yield return new(ReportSeverity.Warning, member.Name, $"the manifest names {image}, the topology {report.Cluster.Image}");
+            }
+        }
+
+        foreach (ReportFile file in report.Files.Where(f => !f.Right))
+        {
+            yield return new(ReportSeverity.Problem, file.Member, $"{file.Path}: {string.Join("; ", file.Findings)}");
+        }
+
+        IEnumerable<ReportFinding> ofControlPlane = material.ControlPlane.SelectMany(host => host.Findings);
+        foreach (ReportFinding finding in Certificates(report).Concat(ofControlPlane).Concat(Differences(report)))
+        {
+            yield return finding;
+        }
+    }
+
+    private static IEnumerable<ReportFinding> Certificates(ClusterReport report)
+    {
+        foreach (ReportCertificate certificate in report.Certificates)
+        {
+            int days = DaysLeft(certificate, report.Origin);
+            (string what, string day) = ($"the certificate {certificate.Name}", ReportText.Day(certificate.NotAfter));
+            if (days < 0)
+            {
+                yield return new(ReportSeverity.Problem, certificate.Member, $"{what} ended {day}");
+            }
+            else if (days < FewDays)
+            {
+                yield return new(ReportSeverity.Warning, certificate.Member, $"{what} ends {day}, in {ReportText.Counted(days, "day")}");
+            }
+        }
+    }
+
+    // What should be the same on all hosts, and is not.
+    private static IEnumerable<ReportFinding> Differences(ClusterReport report)
+    {
+        (string What, IEnumerable<(string Member, string? Value)> Values)[] shared =
+        [
+            ("etcd's version", report.Members.Select(m => (m.Name, m.Health?.Version))),
+            ("the kubelet's version", report.Members.Select(m => (m.Name, m.Host.KubeletVersion))),
+            ("the image's digest", report.Members.Select(m => (m.Name, m.Host.ImageDigest))),
+            ("the cluster's ID", report.Members.Select(m => (m.Name, m.Health?.ClusterId))),
+            ("the CA",
+                report.Certificates.Where(c => c.Name == KubeadmCertificates.AuthorityName).Select(c => (c.Member, (string?)c.Sha256))),
+        ];
+        foreach ((string what, IEnumerable<(string Member, string? Value)> values) in shared)
+        {
+            var groups = values.Where(v => v.Value is not null).GroupBy(v => v.Value).ToList();
+            if (groups.Count > 1)
+            {
+                string told = string.Join("; ", groups.Select(g => $"{g.Key} on {string.Join(", ", g.Select(v => v.Member))}"));
+                yield return new(ReportSeverity.Warning, null, $"{what} is not the same on all hosts: {told}");
+            }
+        }
+    }
+}

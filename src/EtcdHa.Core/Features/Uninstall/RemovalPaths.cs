@@ -1,0 +1,31 @@
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.BackupTimer;
+
+namespace EtcdHa.Core.Features.Uninstall;
+
+/// <summary>What a member has on its host.</summary>
+internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, KubeletOptions options)
+{
+    /// <summary>The page's certificates and keys, below the certificates directory; a control plane's own beside them stay.</summary>
+    public static IReadOnlyList<string> CertificateFiles { get; } =
+        [.. KubeadmCertificates.LeafNames.Append(KubeadmCertificates.AuthorityName).SelectMany(n => new[] { n + ".crt", n + ".key" })];
+
+    public string Manifest => UnixPath.Join(options.ManifestDirectory, "etcd.yaml");
+    public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];
+
+    /// <summary>The argument that tells that the kubelet runs with that configuration.</summary>
+    public string KubeletArgument => "--config=" + options.ConfigPath;
+
+    public string Certificates => topology.CertificatesDirectory;
+    public string Data => topology.DataDirectory;
+    public string Log => MemberSteps.WalDirectory(topology, member);
+
+    public IReadOnlyList<string> All =>
+    [
+        Manifest, MemberSteps.StoppedManifestPath, .. Kubelet, MemberSteps.KubeadmConfigPath, UnixPath.Join(Data, "member"),
+        .. BackupUnits.Paths,
+        .. CertificateFiles.Select(file => UnixPath.Join(Certificates, file)),
+    ];
+}

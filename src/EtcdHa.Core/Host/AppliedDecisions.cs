@@ -1,0 +1,22 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>What a host shows of the topology's decisions. Another operator may have changed them since a topology was written.</summary>
+/// <param name="HasCaKey">True if the host has the CA's private key.</param>
+/// <param name="Schedule">The schedule of the host's backup timer; null if it has none.</param>
+internal sealed record AppliedDecisions(bool HasCaKey, EtcdBackupScheduleSettings? Schedule)
+{
+    public static AppliedDecisions None { get; } = new(HasCaKey: false, Schedule: null);
+
+    public static HostQuery<AppliedDecisions> Query(EtcdTopology topology)
+    {
+        string key = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityKeyFile);
+        return new(
+            $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{ScheduledBackups.SettingsScript}",
+            answer => new(answer.Value("has-ca-key") is not null, ScheduledBackups.ReadSettings(answer)));
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Certificates;
+
+/// <summary>A certificate file on a host or in the staging folder.</summary>
+/// <param name="Pem">The file's certificates, without anything else that the file holds.</param>
+/// <param name="WrittenAt">The file's modification time.</param>
+internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
+{
+    private const string Function = """
+        placed() {
+            [ -f "$2" ] || return 0
+            printf 'placed|%s|%s|%s\n' "$1" "$(stat -L -c %Y -- "$2")" \
+                "$(sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$2" | head -c 65536 | base64 -w0)"
+        }
+
+        """;
+
+    /// <summary>The first certificate; null if it cannot be read.</summary>
+    public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
+
+    /// <summary>The files that exist below a certificates directory, by kubeadm's base name, such as <c>etcd/peer</c>.</summary>
+    public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names) => new(
+        Function.ReplaceLineEndings("\n")
+        + string.Concat(names.Select(name => $"placed {PosixShell.Join(name, UnixPath.Join(directory, name + ".crt"))}\n")),
+        answer => answer.Rows("placed", 3).ToDictionary(
+            row => row[0],
+            row => new PlacedCertificate(
+                Encoding.UTF8.GetString(Convert.FromBase64String(row[2])),
+                DateTimeOffset.FromUnixTimeSeconds(long.Parse(row[1], CultureInfo.InvariantCulture)))));
+
+    /// <summary>Whether two CA files have a certificate in common.</summary>
+    public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
+
+    /// <summary>Whether this certificate of a host is valid and was issued after the one in the staging folder.</summary>
+    /// <param name="staged">The staging folder's certificate.</param>
+    /// <param name="authority">The host's CA file.</param>
+    /// <param name="validity">The validity period that the staged certificate was issued with.</param>
+    /// <param name="now">The current time.</param>
+    public bool Supersedes(PlacedCertificate staged, PlacedCertificate authority, TimeSpan validity, DateTimeOffset now)
+    {
+        if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
+            || own.CommonName != other.CommonName
+            || !CertificateDocument.ReadAll(authority.Pem).Any(ca => ca is not null && own.WhyNotSignedBy(ca) is null))
+        {
+            return false;
+        }
+
+        // kubeadm gives a leaf its CA's notBefore, so equal values say nothing about the time of issue. Copying a folder makes its files
+        // look newer, and so does a shorter validity period for the time computed from notAfter. The earlier of the two is the best guess.
+        DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
+        return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
+    }
+
+    private IEnumerable<string> Fingerprints => CertificateDocument.ReadAll(Pem).OfType<CertificateDocument>().Select(c => c.Sha256);
+}

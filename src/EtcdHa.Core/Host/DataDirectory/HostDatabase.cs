@@ -1,0 +1,69 @@
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.Files;
+
+namespace EtcdHa.Core.Host.DataDirectory;
+
+/// <summary>Reads a database where it lies, whether or not an etcd runs with it. Only some pages leave the host.</summary>
+internal static class HostDatabase
+{
+    /// <summary>A member's own.</summary>
+    public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
+
+    /// <returns>Null when it is not there, is damaged, or the host stopped answering.</returns>
+    public static async Task<DataPosition?> PositionAsync(
+        ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            HostSession session = await hosts.OpenAsync(member, cancellationToken);
+            await using var file = new Pages(await RestoreFile.WithoutSumAsync(session, path, cancellationToken), cancellationToken);
+
+            // A thread of its own, as it waits for each page.
+            return await Task.Factory.StartNew(
+                () => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+        }
+        catch (Exception e) when (e is EtcdHaException or SnapshotDamageException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Pages(RestoreFile file, CancellationToken cancellationToken) : Stream
+    {
+        // The first holds every place where bbolt's second page may begin.
+        private const int PieceLength = 128 << 10;
+
+        private (long Start, ReadOnlyMemory<byte> Bytes) _piece = (-1, default);
+
+        public override bool CanRead => true;
+        public override bool CanSeek => true;
+        public override bool CanWrite => false;
+        public override long Length => file.Length;
+        public override long Position { get; set; }
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            int skipped = (int)(Position % PieceLength);
+            long start = Position - skipped;
+            if (_piece.Start != start)
+            {
+                _piece = (start, file.ReadAsync(start, PieceLength, cancellationToken).GetAwaiter().GetResult());
+            }
+
+            ReadOnlySpan<byte> rest = _piece.Bytes.Span[Math.Min(skipped, _piece.Bytes.Length)..];
+            count = Math.Min(count, rest.Length);
+            rest[..count].CopyTo(buffer.AsSpan(offset));
+            Position += count;
+            return count;
+        }
+
+        public override long Seek(long offset, SeekOrigin origin)
+            => Position = offset + origin switch { SeekOrigin.Current => Position, SeekOrigin.End => Length, _ => 0 };
+
+        public override void Flush() => throw new NotSupportedException();
+        public override void SetLength(long value) => throw new NotSupportedException();
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,98 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using Google.Protobuf;
+
+namespace EtcdHa.Core.Host.DataDirectory;
+
+/// <summary>
+/// What every file of etcd's write-ahead log says in its first records: the member and the cluster it belongs to. It never changes while a
+/// member lives (etcd: server/storage/wal, encoder.go and wal.go; walpb.Record, etcdserverpb.Metadata).
+/// </summary>
+/// <param name="MemberId">Metadata.NodeID.</param>
+/// <param name="ClusterId">Metadata.ClusterID.</param>
+internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
+{
+    /// <summary>So many bytes from the beginning of a file hold the record: two frames of some thirty bytes each.</summary>
+    public const int HeadLength = 256;
+
+    private const int LengthFieldSize = 8;
+    private const ulong MetadataType = 1;
+    private const ulong CrcType = 4;
+
+    /// <returns>The IDs; null when the file is empty, cut, damaged (its checksum is verified) or none of etcd's.</returns>
+    public static WalMetadata? Read(ReadOnlySpan<byte> head)
+    {
+        uint crc = 0;
+        while (head.Length >= LengthFieldSize)
+        {
+            // The length is the low 7 bytes; the sign tells that the top byte counts the bytes of padding.
+            ulong field = BinaryPrimitives.ReadUInt64LittleEndian(head);
+            ulong length = field & 0x00FF_FFFF_FFFF_FFFF;
+            ulong padding = (long)field < 0 ? (field >> 56) & 7 : 0;
+            if (length == 0 || length + padding > (ulong)(head.Length - LengthFieldSize))
+            {
+                return null;
+            }
+
+            if (ReadMessage(head.Slice(LengthFieldSize, (int)length)) is not var (type, sum, data))
+            {
+                return null;
+            }
+
+            if (type == MetadataType)
+            {
+                return Checksum(crc, data) == sum && ReadMessage(data) is ({ } member, { } cluster, [])
+                    ? new WalMetadata(member, cluster)
+                    : null;
+            }
+
+            if (type != CrcType)
+            {
+                return null;
+            }
+
+            crc = (uint)(sum ?? 0);
+            head = head[(LengthFieldSize + (int)(length + padding))..];
+        }
+
+        return null;
+    }
+
+    // Go's crc32.Update over the Castagnoli polynomial.
+    private static uint Checksum(uint seed, byte[] data)
+    {
+        uint crc = ~seed;
+        foreach (byte b in data)
+        {
+            crc = BitOperations.Crc32C(crc, b);
+        }
+
+        return ~crc;
+    }
+
+    // Both messages are two numbers, and the record bytes behind them; anything else is no message of etcd's.
+    private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
+    {
+        using var input = new CodedInputStream(bytes.ToArray());
+        (ulong? First, ulong? Second, byte[] Data) message = (null, null, []);
+        try
+        {
+            while (input.ReadTag() is uint tag and not 0)
+            {
+                switch (tag)
+                {
+                    case 1 << 3: message.First = input.ReadUInt64(); break;
+                    case 2 << 3: message.Second = input.ReadUInt64(); break;
+                    case (3 << 3) | 2: message.Data = input.ReadBytes().ToByteArray(); break;
+                    default: return null;
+                }
+            }
+
+            return message;
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+}

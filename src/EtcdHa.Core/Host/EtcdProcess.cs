@@ -1,0 +1,149 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>An etcd that runs as root, or as whoever owns the member's data: what another user calls etcd is none of ours.</summary>
+/// <param name="StartedAt">When it started, in clock ticks since the host's own start: with the ID it names one process for ever.</param>
+/// <param name="Container">The container it runs in, as its runtime names it; empty where that cannot be told.</param>
+/// <param name="HoldsData">True when it has the wanted data directory's database open, under whatever path its container sees it.</param>
+/// <param name="Ports">The TCP ports it listens on.</param>
+internal sealed record EtcdProcess(
+    int Id, long StartedAt, string Container, bool HoldsData, IReadOnlyList<int> Ports, IReadOnlyList<string> Arguments,
+    EtcdCommandLine Settings)
+{
+    private const char ArgumentSeparator = '\x1f';
+    private const char PartSeparator = '\x1e';
+
+    /// <summary><c>config_of FILE</c> prints the settings of a configuration file that may leave the host. <c>same_file A B</c> uses
+    /// <c>-ef</c>, which POSIX has only since 2024 but dash, bash and BusyBox have always had.</summary>
+    public const string FileFunctions = """
+        # shellcheck disable=SC3013
+        same_file() { [ "$1" -ef "$2" ]; }
+        config_of() {
+            settings='name|data-dir|wal-dir|listen-peer-urls|listen-client-urls|initial-advertise-peer-urls|initial-cluster'
+            settings="$settings|quota-backend-bytes"
+            {
+                grep -E "^[\"' ]*($settings)[\"']* *:" "$1" || :
+                sed -n "s/^[^#]*force-new-cluster[\"']* *:[\"' ]*\([A-Za-z0-9]*\).*/force-new-cluster: \1/p" "$1" || :
+            } 2>/dev/null | tr '\n' '\037'
+        }
+
+        """;
+
+    // Without pgrep and ss, which a minimal host may lack, and with few programs: starting them takes most of the time. A process that ends
+    // meanwhile is passed over. Of configuration files only the settings that say whose an etcd is, and its quota, leave the host.
+    private const string Function = PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + """
+        configured() {
+            variables='NAME|DATA_DIR|WAL_DIR|CONFIG_FILE|LISTEN_PEER_URLS|LISTEN_CLIENT_URLS|INITIAL_ADVERTISE_PEER_URLS|INITIAL_CLUSTER'
+            variables="$variables|QUOTA_BACKEND_BYTES|FORCE_NEW_CLUSTER"
+            environment=$({ tr '\000\n' '\n ' < "$process/environ"; } 2>/dev/null |
+                grep -E "^ETCD_($variables)=" | tr '\n' '\037') || environment=
+            file=$(printf '%s\n' "$arguments$environment" | tr '\037' '\n' |
+                sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{' -e n -e p -e '}' -e 's/^ETCD_CONFIG_FILE=//p' | head -n 1)
+            case $file in '') return 0 ;; /*) file=$process/root$file ;; *) file=$process/cwd/$file ;; esac
+            config=$(config_of "$file")
+        }
+        other_data() {
+            folder=$(ls -l "$process/fd/" 2>/dev/null | sed -n 's,.* -> \(/.*/member\)/snap/db$,\1,p' | head -n 1)
+            if [ -n "$folder" ] && [ -d "$process/root$folder" ] && ! same_file "$process/root$folder" "$data/member"; then
+                holds=other
+            fi
+        }
+        surroundings() {
+            wanted=$(stat -L -c %i:%d -- "$1/member/snap/db" 2>/dev/null) || wanted=none
+            owner=$(stat -L -c %u -- "$1" 2>/dev/null) || owner=0
+            sockets=$(sed -n 's/^ *[^ ]* [^ ]*:\([0-9A-F]*\) [^ ]* 0A [^ ]* [^ ]* [^ ]* *[0-9]* *[0-9]* \([0-9]*\) .*/\1:\2/p' \
+                /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
+        }
+        etcds() {
+            data=$1 wanted=
+            for process in /proc/[0-9]*; do
+                { read -r comm < "$process/comm"; } 2>/dev/null || continue
+                [ "$comm" = etcd ] || continue
+                [ -n "$wanted" ] || surroundings "$data"
+                case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
+                { read -r stat < "$process/stat"; } 2>/dev/null || continue
+                set -- ${stat##*) }
+                [ $# -ge 20 ] && [ "$1" != Z ] || continue
+                started=${20}
+                arguments=$({ tr '\000\n' '\037 ' < "$process/cmdline"; } 2>/dev/null) || continue
+                [ -n "$arguments" ] || continue
+                environment= config=
+                if grep -qE 'ETCD_|-config-file' "$process/environ" "$process/cmdline" 2>/dev/null; then configured; fi
+                open=$newline$(stat -L -c %F:%i:%d -- "$process/fd/"* 2>/dev/null) || :
+                case $open$newline in *":$wanted$newline"*) holds=yes ;; *) holds=; other_data ;; esac
+                ports=
+                for socket in $sockets; do
+                    case $open in *"${newline}socket:${socket#*:}:"*) ports="$ports ${socket%:*}" ;; esac
+                done
+                container=$(sed -n '/[-/][0-9a-f]\{64\}/{s/.*[-/]\([0-9a-f]\{64\}\).*/\1/p;q;}' "$process/cgroup" 2>/dev/null) || container=
+                [ -n "$container" ] ||
+                    container=$(sed -n '/\/overlay-containers\/[0-9a-f]\{64\}\//{s/.*\/overlay-containers\/\([0-9a-f]*\).*/\1/p;q;}' \
+                        "$process/mountinfo" 2>/dev/null) || container=
+                printf 'etcd|%s|%s|%s|%s|%s|%s\036%s\036%s\n' \
+                    "${process#/proc/}" "$started" "$container" "$holds" "${ports# }" "$arguments" "$environment" "$config"
+            done
+        }
+
+        """;
+
+    /// <summary>True when it has a database open that is not in the topology's data directory.</summary>
+    public bool HoldsOtherData { get; init; }
+
+    /// <summary>Is answered when the host sees some etcd, within two seconds in any case. It proves nothing.</summary>
+    public static HostQuery Appearance { get; } = new(PosixShell.Uptime + """
+        uptime
+        deadline=$((up + 2))
+        while uptime; [ "$up" -lt "$deadline" ]; do
+            for process in /proc/[0-9]*; do
+                if read -r comm < "$process/comm" && [ "$comm" = etcd ]; then exit 0; fi
+            done 2>/dev/null
+            sleep 0.05
+        done
+        """);
+
+    public static HostQuery<IReadOnlyList<EtcdProcess>> Query(EtcdTopology topology)
+        => new($"{Function}etcds {PosixShell.Quote(topology.DataDirectory)}", Read);
+
+    public static IReadOnlyList<EtcdProcess> Read(RemoteAnswer answer)
+        => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];
+
+    /// <summary>True for the etcd that has a member's data or its ports, whatever it is called: a changed manifest would end it.</summary>
+    public bool IsOf(EtcdTopology topology, EtcdMember member)
+        => HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory)
+            || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
+
+    /// <summary>True for the same process, not only the same number.</summary>
+    public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);
+
+    /// <summary><c>infra0 (process 4711, container 0123456789ab, data in /var/lib/etcd)</c>.</summary>
+    public override string ToString()
+    {
+        string container = Container.Length < 12 ? "" : ", container " + Container[..12];
+        return $"{Settings["name"] ?? "default"} (process {Id}{container}, data in {Settings["data-dir"] ?? "its own directory"})";
+    }
+
+    private static EtcdProcess? ReadFields(string[] fields)
+    {
+        if (fields[5].Split(PartSeparator) is not [var arguments, var environment, var config]
+            || !int.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out int id)
+            || !long.TryParse(fields[1], NumberStyles.None, CultureInfo.InvariantCulture, out long startedAt))
+        {
+            return null;
+        }
+
+        string[] words = Words(arguments);
+        IEnumerable<int> ports = fields[4].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(p => int.Parse(p, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        EtcdCommandLine settings = EtcdCommandLine.Read(words, Words(environment), Words(config));
+        return new EtcdProcess(id, startedAt, fields[2], fields[3] == "yes", [.. ports.Distinct()], words, settings)
+        {
+            HoldsOtherData = fields[3] == "other",
+        };
+    }
+
+    internal static string[] Words(string text) => text.Split(ArgumentSeparator, StringSplitOptions.RemoveEmptyEntries);
+}

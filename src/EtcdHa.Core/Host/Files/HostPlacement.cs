@@ -1,0 +1,155 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Files;
+
+/// <summary>
+/// The script that applies changes of directories and files: directories first; then every file is staged in a private directory and
+/// verified; only when all are there are they renamed in, and files and directories synced, so that a power cut leaves none empty. The
+/// contents arrive on standard input. A file in the SSH user's home is staged and placed by that user, once all of root's are staged: root
+/// would follow their links. The staging directories go in every case but a power cut; what one left behind goes with a later placement.
+/// Done again after the connection dropped, it removes the stages of the attempts before: up to the renames it may be done any number of
+/// times, and a rename brings the same bytes again.
+/// </summary>
+internal static class HostPlacement
+{
+    private const string Functions = """
+        cleanup() { rm -rf -- "$@"; }
+        make_directory() {
+            if [ ! -d "$1" ]; then
+                [ -d "${1%/*}/" ] || make_directory "${1%/*}" 0755
+                mkdir -- "$1"
+            fi
+            chown -- root:root "$1"; chmod -- "$2" "$1"; sync -- "$1" "${1%/*}/"
+        }
+        make_stage() {
+            find "${1%/*}/" -maxdepth 1 -type d -name '.etcdha.*' -mmin +60 -exec rm -rf -- {} + || :
+            [ "${1##*.}" = 1 ] || rm -rf -- "${1%.*}".[0-9]
+            mkdir -- "$1"
+        }
+        stage() {
+            : > "$1"
+            input > "$1" || { echo "$2 could not be staged in ${1%/*}" >&2; exit 74; }
+        }
+        verify() {
+            [ "$(sha256sum < "$1" | cut -c1-64)" = "$2" ] || { echo "the checksum of $3 differs after the transfer" >&2; exit 74; }
+        }
+        mount_of() {
+            here=$(cd -- "$1" && pwd -P)/ found=/
+            set -f
+            for point in $mounts; do
+                case $here in "${point%/}"/*) [ "${#point}" -lt "${#found}" ] || found=$point ;; esac
+            done
+            printf '%s\n' "$found"
+        }
+        same_file_system() {
+            mounts=$(cut -d' ' -f5 /proc/self/mountinfo)
+            set -- "$1" "$2" $(stat -c %d -- "$1" "$2")
+            [ "$3 $(mount_of "$1")" = "$4 $(mount_of "$2")" ] || { echo "$2" >&2; exit 75; }
+        }
+        keep() { [ -e "$2" ] || ln -- "$1" "$2" || { echo "$1 could not be kept as $2" >&2; exit 76; }; }
+        put() { mv -fT -- "$1" "$2" || { echo "stopped at $2; the files before it are in place" >&2; exit 76; }; }
+
+        """;
+
+    /// <param name="changes">What <see cref="StepComparer"/> found; unchanged steps and units are passed over.</param>
+    /// <param name="placement">Names the stages of this placement: letters and digits that no other has.</param>
+    /// <param name="attempt">1 to 9.</param>
+    public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
+        IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
+    {
+        StepChange[] wanted = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
+        StagedChange[] all = Stages(wanted, state);
+        StagedChange[] files = [.. all.Where(f => !f.Step.IsInHome)];
+        StagedChange[] own = [.. all.Where(f => f.Step.IsInHome)];
+        string id = string.Create(CultureInfo.InvariantCulture, $"{placement}.{attempt}");
+        string[] lines =
+        [
+            .. wanted.Where(c => c.Step is DirectoryStep)
+                .Select(c => Line("make_directory", c.Path, StepChange.Octal(((DirectoryStep)c.Step).Mode))),
+            .. MakeStages(files, id),
+            .. StageAll(files),
+            own.Length > 0 ? HostLook.Identity : "",
+            .. own.Select(file => "input | as_user sh -c " + PosixShell.Quote(OwnScript([file], id))),
+            .. PutAll(files),
+        ];
+        return (Functions + string.Join('\n', lines) + "\n", [.. files.Concat(own).Select(f => f.Step.Content)]);
+    }
+
+    private static string OwnScript(StagedChange[] file, string id) => "set -eu; umask 077; input() { cat; }\n" + Functions
+        + string.Join('\n', [.. MakeStages(file, id), .. StageAll(file), .. PutAll(file)]) + "\n";
+
+    private static StagedChange[] Stages(StepChange[] wanted, HostState state)
+    {
+        var directories = new List<string>();
+        var files = new List<StagedChange>();
+        foreach (StepChange change in wanted)
+        {
+            if (change.Step is FileStep step)
+            {
+                string directory = state.Resolve(step.StageIn).TrimEnd('/');
+                if (!directories.Contains(directory))
+                {
+                    directories.Add(directory);
+                }
+
+                files.Add(new StagedChange(change, step, directories.IndexOf(directory), directory, files.Count));
+            }
+        }
+
+        return [.. files];
+    }
+
+    // The names are known and the traps set before the directories are there. SIGPIPE, too: a shell that writes to a
+    // connection that is gone would else be ended by it before it cleans up.
+    private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
+    {
+        StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];
+        return files.Length == 0 ? [] :
+        [
+            string.Join(' ', stages.Select(s => $"{s.Variable}={PosixShell.Quote(s.StageIn)}/.etcdha.{id}")),
+            PosixShell.AtExit("cleanup " + string.Join(' ', stages.Select(s => $"\"${s.Variable}\""))),
+            .. stages.Select(s => $"make_stage \"${s.Variable}\""),
+            .. files.Where(f => f.Parent != f.StageIn).DistinctBy(f => (f.Stage, f.Parent))
+                .Select(f => Line($"same_file_system \"${f.Variable}\"", f.Parent)),
+        ];
+    }
+
+    // One process for many files where there is a choice: starting them takes most of the time. Only when the checksums are not what
+    // they should be each file is looked at.
+    private static IEnumerable<string> StageAll(StagedChange[] files) => files.Length == 0 ? [] :
+    [
+        .. files.Select(f => Line($"stage {f.Word}", f.Change.Path)),
+        $"if [ \"$(sha256sum -- {Words(files)} | cut -c1-64)\" != {Sums(files)} ]; then",
+        .. files.Select(f => Line($"verify {f.Word}", f.Step.Sha256, f.Change.Path)),
+        "fi",
+        .. files.GroupBy(f => f.Change.Owner!).Select(owned => $"chown -- {PosixShell.Quote(owned.Key)} {Words(owned)}"),
+        .. files.GroupBy(f => f.Step.Mode).Select(alike => $"chmod -- {StepChange.Octal(alike.Key)} {Words(alike)}"),
+        $"sync -- {Words(files)}",
+    ];
+
+    // Nothing stops it between two renames: certificate and key belong together.
+    private static IEnumerable<string> PutAll(StagedChange[] files) => files.Length == 0 ? [] :
+    [
+        "trap '' HUP INT PIPE TERM",
+        .. files.Where(f => f.Change.KeptAs is not null).Select(f => Line("keep", f.Change.Path, f.Change.KeptAs!)),
+        .. files.Select(f => Line($"put {f.Word}", f.Change.Path)),
+        Line("sync --", [.. files.Select(f => f.Parent).Distinct()]),
+    ];
+
+    private static string Words(IEnumerable<StagedChange> files) => string.Join(' ', files.Select(f => f.Word));
+
+    private static string Sums(IEnumerable<StagedChange> files) => PosixShell.Quote(string.Join('\n', files.Select(f => f.Step.Sha256)));
+
+    private static string Line(string command, params string[] arguments) => $"{command} {PosixShell.Join(arguments)}";
+
+    private sealed record StagedChange(StepChange Change, FileStep Step, int Stage, string StageIn, int Number)
+    {
+        public string Parent => UnixPath.Parent(Change.Path);
+
+        public string Variable => string.Create(CultureInfo.InvariantCulture, $"stage{Stage}");
+
+        public string Word => string.Create(CultureInfo.InvariantCulture, $"\"${Variable}/{Number}\"");
+    }
+}

@@ -1,0 +1,83 @@
+using System.Buffers.Text;
+using System.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Files;
+
+/// <summary>What lies below a host's certificates directory: certificates whole, and of private keys the public half alone.</summary>
+internal sealed class MemberFilesInspection(
+    Dictionary<string, string> certificates, Dictionary<string, string> publicKeys, IReadOnlyList<string> found)
+{
+    // A key whose public half openssl does not tell is unreadable; without openssl nothing is known.
+    internal const string Functions = """
+        certificate() { if [ -f "$1" ]; then printf 'crt|%s\n' "$(base64 -w0 < "$1")"; else echo 'crt|'; fi; }
+        public_key() {
+            case $sums in *"$2  $1"*) echo 'pub|'; return 0 ;; esac
+            if [ ! -f "$1" ] || ! command -v openssl >/dev/null; then echo 'pub|'
+            elif public=$(openssl pkey -in "$1" -passin pass: -pubout -outform DER 2>/dev/null | base64 -w0) && [ -n "$public" ]; then
+                printf 'pub|%s\n' "$public"
+            else echo 'pub|unreadable'; fi
+        }
+        found() { [ ! -d "$2" ] || find "$1" "$2" ! -type d -print0 | tr '\n\000' '?\n' | sed 's/^/found|/'; }
+
+        """;
+
+    /// <summary>Stands for a key whose public half cannot be told.</summary>
+    internal const string Unreadable = "unreadable";
+
+    /// <summary>Everything but directories in the certificates directory, links followed, and in the SSH user's <c>~/pki</c>.</summary>
+    public IReadOnlyList<string> Found => found;
+
+    // The page's way over the home directory leaves keys in ~/pki; links in it are not followed.
+    /// <param name="known">Keys whose public half is known already: it is not asked for where the host has the same file.</param>
+    public static HostQuery<MemberFilesInspection> Query(
+        string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
+    {
+        return new(
+            Functions + string.Concat(names.Select(Ask)) + $"found -L {PosixShell.Quote(root)}\nfound -P \"$home/pki\"\n",
+            answer => Read(answer, names));
+
+        string Ask(string name)
+        {
+            string path = PosixShell.Quote(UnixPath.Join(root, name));
+            string sha256 = known.GetValueOrDefault(name)?.Sha256 ?? "unknown";
+            return StagedFile.IsKeyPath(name) ? $"public_key {path} {sha256}\n" : $"certificate {path}\n";
+        }
+    }
+
+    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
+    public static MemberFilesInspection Read(RemoteAnswer answer, IReadOnlyList<string> names)
+    {
+        string[] keyNames = [.. names.Where(StagedFile.IsKeyPath)];
+        string[] certificateNames = [.. names.Except(keyNames, StringComparer.Ordinal)];
+        string[] told = answer.Values("crt");
+        string[] keys = answer.Values("pub");
+        bool isWhole = told.Length == certificateNames.Length && keys.Length == keyNames.Length;
+        if (!isWhole || told.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
+        {
+            throw answer.Unreadable();
+        }
+
+        return new MemberFilesInspection(
+            Present(certificateNames, told).ToDictionary(
+                p => p.Name, p => Encoding.UTF8.GetString(Convert.FromBase64String(p.Text))),
+            Present(keyNames, keys).ToDictionary(p => p.Name, p => p.Text),
+            answer.Values("found"));
+
+        static IEnumerable<(string Name, string Text)> Present(string[] names, string[] texts)
+            => names.Zip(texts).Where(p => p.Second.Length > 0);
+    }
+
+    /// <summary>A certificate file's text; null when it is not there or empty.</summary>
+    public string? Certificate(string name) => certificates.GetValueOrDefault(name);
+
+    /// <summary>True when the host's openssl cannot read a key: damaged, encrypted or something else.</summary>
+    public bool IsUnreadable(string name) => publicKeys.GetValueOrDefault(name) == Unreadable;
+
+    /// <summary>The public half of a key; null when the host has no openssl, or the file is unreadable or not there.</summary>
+    public CertificateKey? PublicKey(string name) => publicKeys.TryGetValue(name, out string? answer) && answer != Unreadable
+        ? CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(answer))
+        : null;
+}

@@ -1,0 +1,71 @@
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>The connection to one host, and the one that takes its place after it dropped.</summary>
+internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target) : IAsyncDisposable
+{
+    private readonly RemoteSudo _sudo = new(target.SudoMode, target.SudoPassword);
+    private readonly SemaphoreSlim _connecting = new(1);
+    private ISshTransport? _transport;
+    private RemoteShell? _shell;
+
+    public RemoteShell Shell => _shell ?? throw new InvalidOperationException("The link has not been connected.");
+
+    /// <summary>Connects, and ends what an old connection left running. Of several who ask at once the first does it.</summary>
+    /// <param name="broken">The shell whose connection dropped; null: there was none yet.</param>
+    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: nothing was connected to.</exception>
+    /// <exception cref="EtcdSshException">As the connector throws it, or the new connection dropped as well.</exception>
+    public async Task<RemoteShell> ConnectAsync(RemoteShell? broken, CancellationToken cancellationToken)
+    {
+        _sudo.Check(target.ToString());
+        await _connecting.WaitAsync(cancellationToken);
+        try
+        {
+            if (!ReferenceEquals(_shell, broken))
+            {
+                return Shell;
+            }
+
+            if (_transport is not null)
+            {
+                await _transport.DisposeAsync().AsTask().WaitAsync(cancellationToken);
+            }
+
+            ISshTransport transport = await connector.ConnectAsync(target, cancellationToken);
+            RemoteShell shell = new(transport, target.ToString(), _sudo);
+            try
+            {
+                if (broken is { Lost.Count: > 0 })
+                {
+                    await shell.EndAsync(broken.Lost, cancellationToken);
+                }
+            }
+            catch
+            {
+                await transport.DisposeAsync();
+                throw;
+            }
+
+            (_transport, _shell) = (transport, shell);
+            return shell;
+        }
+        finally
+        {
+            _connecting.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _shell?.Close();
+        if (_transport is not null)
+        {
+            await _transport.DisposeAsync();
+        }
+
+        _connecting.Dispose();
+    }
+}

@@ -1,0 +1,174 @@
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Kubelet;
+
+/// <summary>The images a host needs for its etcd: what there is of them, and having them pulled before the kubelet needs them.</summary>
+internal static class ImagePuller
+{
+    private const int PullFailed = 77;
+    private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>The digest of an image on a host, and the program that told it; null when none does. Changes nothing.</summary>
+    public static async Task<(string Digest, string Tool)?> DigestAsync(
+        HostSession session, string image, KubeletFacts facts, CancellationToken cancellationToken)
+    {
+        if (ToolOf(facts) is not { } tool)
+        {
+            return null;
+        }
+
+        try
+        {
+            string script = tool.LookScript(image) + "printf '%s\\n' \"$found\"\n";
+            RemoteOutput answer = await session.RunAsync("look at the image", script, LookTimeout, cancellationToken, repeatable: true);
+            return ImageTool.DigestIn(answer.Text) is { } digest ? (digest, tool.Name) : null;
+        }
+        catch (EtcdTimeoutException)
+        {
+            // A program that hangs tells nothing; nothing else depends on it.
+            return null;
+        }
+    }
+
+    /// <summary>The program that knows the images of a host's kubelet; null: none is there.</summary>
+    public static ImageTool? ToolOf(KubeletFacts facts)
+    {
+        FoundRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.ServesCri);
+        return ImageTool.Choose(runtime?.Runtime, EndpointOf(runtime), facts.ImageTools);
+    }
+
+    /// <summary>Shell text with <c>run</c>, which runs a program of an image with a folder of the host as <c>/restore</c>; null: nothing on
+    /// the host does.</summary>
+    public static string? RunnerOf(KubeletFacts facts, string image, string folder)
+    {
+        string[] able = [.. facts.ImageTools.Where(name => name != "crictl")];
+        return ToolOf(facts with { ImageTools = able }) is not { Run: { } run } ? null : $$"""
+            folder={{PosixShell.Quote(folder)}}
+            image={{PosixShell.Quote(image)}}
+            run() { {{run}} "$@"; }
+
+            """.ReplaceLineEndings("\n");
+    }
+
+    /// <summary>
+    /// Pulls the topology's image, and the sandbox image of the host's container runtime, with the program that fits the runtime, unless
+    /// they are there.
+    /// </summary>
+    /// <exception cref="EtcdHostException">
+    /// <c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and those of <see cref="Choose"/>.
+    /// </exception>
+    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
+    public static async Task<EtcdHostImage> PullAsync(
+        HostSession session, MemberSite site, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
+    {
+        string image = EtcdImage.For(site.Topology);
+        var warnings = new List<string>();
+        KubeletFacts facts = await session.AskAsync(KubeletFacts.Query, cancellationToken);
+        (ImageTool tool, FoundRuntime? runtime) = Choose(site, facts, warnings);
+        warnings.ForEach(w => log.Warning($"{site.HostName}: {w}"));
+        (EtcdStepResult step, string? digest) = await PullAsync("ImagePullFailed", image, "");
+        List<EtcdStepResult> steps = [step];
+        if (runtime is not null && SandboxImage(runtime, site.Topology) is { } sandbox)
+        {
+            steps.Add((await PullAsync("SandboxImagePullFailed", sandbox, runtime.SandboxSetting)).Step);
+        }
+
+        return new EtcdHostImage
+        {
+            Topology = site.Topology,
+            Member = site.Member,
+            StagingPath = site.StagingPath,
+            HostName = site.HostName,
+            Image = image,
+            Tool = tool.Name,
+            Digest = digest,
+            Steps = steps,
+            Status = Summary.Of(steps),
+            Duration = session.Elapsed,
+        };
+
+        async Task<(EtcdStepResult Step, string? Digest)> PullAsync(string errorId, string image, string setting)
+        {
+            log.Verbose($"{site.HostName}: {tool.Name} pull {image}");
+            RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
+            if (answer.ExitCode == PullFailed)
+            {
+                string said = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
+                throw new EtcdHostException(errorId, site.HostName, tool.Name, image, said, setting) { Subject = site.Member };
+            }
+
+            bool wasThere = answer.ThrowIfFailed().Answer.Value("present") is not null;
+            EtcdStepResult step = new()
+            {
+                Action = "Pull image",
+                Target = image,
+                Change = wasThere ? EtcdChange.Unchanged : EtcdChange.Created,
+                Reason = wasThere ? "" : "absent",
+            };
+            return (step, ImageTool.DigestIn(answer.Text));
+        }
+    }
+
+    /// <summary>
+    /// The image a runtime begins every pod with; null: it could not be told. For Docker Engine it is the kubelet's, whose default was the
+    /// one of kubeadm's list.
+    /// </summary>
+    public static string? SandboxImage(FoundRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
+        ?? (runtime.Runtime == EtcdContainerRuntime.Docker
+            ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
+            : null);
+
+    /// <exception cref="EtcdHostException"><c>ImageToolMissing</c>, and those of <see cref="KubeletChoice.RuntimeFor"/>.</exception>
+    public static (ImageTool Tool, FoundRuntime? Runtime) Choose(MemberSite site, KubeletFacts facts, List<string> warnings)
+    {
+        string? endpoint = site.Kubelet.ContainerRuntimeEndpoint;
+        KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(site.Topology.KubernetesVersion);
+        FoundRuntime? runtime = KubeletChoice.RuntimeFor(site.HostName, endpoint, release, facts.Runtimes, warnings);
+        ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)
+            ?? throw new EtcdHostException("ImageToolMissing", site.HostName, string.Join(", ", ImageTool.Names)) { Subject = site.Member };
+        if (runtime is not null && !tool.Serves(runtime.Runtime))
+        {
+            warnings.Add($"{tool.Name} keeps its images apart from {runtime}, so the kubelet may pull the image again.");
+        }
+
+        return (tool, runtime);
+    }
+
+    // Docker Engine has no endpoint of the CRI.
+    private static string? EndpointOf(FoundRuntime? runtime) => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
+
+    // The kubelet may be able to pull an image that ctr cannot.
+    private static string IgnoredSettings(ImageTool tool, FoundRuntime? runtime, string image)
+    {
+        string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
+        return !tool.IgnoresRuntimeSettings ? ""
+            : ". ctr uses neither containerd's registry credentials nor its proxy."
+                + (mirror is null ? "" : $" It also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
+                + " Install crictl on the host to pull with all of containerd's settings.";
+    }
+
+    // ctr takes a single directory. containerd uses the first directory of config_path that has a folder for the registry, with its port
+    // written as :5000 or as _5000_, or the folder _default (containerd: remotes/docker/config, HostDirFromRoot).
+    private static string HostsScript(string? configPath, string registry)
+    {
+        string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];
+        string[] roots = configPath?.Split(':', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        string[] folders = [.. roots.SelectMany(_ => names, (root, name) => $"{root}/{name}")];
+        return folders.Length == 0 ? "hosts=" : $$"""
+            hosts=
+            for folder in {{PosixShell.Join(folders)}}; do
+                if [ -d "$folder" ]; then hosts=${folder%/*}; break; fi
+            done
+            """;
+    }
+
+    private static string PullScript(ImageTool tool, FoundRuntime? runtime, string image) => $$"""
+        {{tool.LookScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
+        {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
+        {{tool.Pull}} >&2 || exit {{PullFailed}}
+        found=$(look 2>/dev/null) || found=
+        printf 'pulled|%s\n' "$found"
+        """.ReplaceLineEndings("\n");
+}

@@ -1,0 +1,147 @@
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Kubelet;
+
+/// <summary>What a host's kubelet is to be told, and what that changes there.</summary>
+/// <param name="Version">What <c>kubelet --version</c> said; null when it did not tell.</param>
+/// <param name="Changes">One change a step, unchanged ones too.</param>
+internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
+
+/// <summary>Makes a host's kubelet run static pods without a control plane.</summary>
+internal static class KubeletInstaller
+{
+    // The files of every generation and the unit: what may be there is seen before the generation is known.
+    private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
+
+    /// <summary>
+    /// Finds the kubelet's version and its container runtime, places the drop-in of the fitting generation and its configuration, restarts
+    /// the kubelet when something changed, and waits until it runs with them. A KubeletConfiguration of another generation stays: no
+    /// drop-in names it.
+    /// </summary>
+    /// <exception cref="EtcdHostException">
+    /// Those of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: it did not come up; the message ends with its journal.
+    /// <c>KubeletIgnoresDropIn</c>: it runs without the configuration.
+    /// </exception>
+    public static async Task<EtcdKubeletService> InstallAsync(
+        HostSession session, MemberSite site, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
+    {
+        HostQuery<KubeletDecision> query = Query(site, options);
+        HostAnswer answer = await tools.LookAsync(session, [query], cancellationToken);
+        (KubeletSettings settings, string? version, UnitState unit, IReadOnlyList<StepChange> changes) = answer.Of(query);
+        foreach (string warning in settings.Warnings)
+        {
+            tools.Log.Warning($"{site.HostName}: {warning}");
+        }
+
+        EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, answer.State, tools, cancellationToken);
+        if (changes.FirstOrDefault(c => c.Step is UnitStep && c.Change != EtcdChange.Unchanged) is { } restart)
+        {
+            tools.Log.Verbose($"{site.HostName}: restarting {restart.Path}: {restart.Reason}");
+            await tools.ApplyAsync(
+                [restart],
+                async () =>
+                {
+                    unit = await RestartAsync(session, site, unit, tools, cancellationToken);
+                    if (KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
+                    {
+                        string dropIn = options.DropInPath;
+                        throw new EtcdHostException("KubeletIgnoresDropIn", site.HostName, dropIn, missing) { Subject = site.Member };
+                    }
+                },
+                cancellationToken);
+        }
+
+        if (unit.UnitFileState == "disabled")
+        {
+            tools.Log.Warning($"{site.HostName}: {MemberSteps.KubeletUnit} could not be enabled, so it does not start when the host does.");
+        }
+
+        return new EtcdKubeletService
+        {
+            Topology = site.Topology,
+            Member = site.Member,
+            StagingPath = site.StagingPath,
+            HostName = site.HostName,
+            DropInPath = options.DropInPath,
+            ConfigPath = settings.HasConfigFile ? options.ConfigPath : null,
+            ManifestDirectory = options.ManifestDirectory,
+            KubeletVersion = version,
+            Generation = settings.Generation,
+            ContainerRuntime = settings.Runtime,
+            ContainerRuntimeEndpoint = settings.ContainerRuntimeEndpoint,
+            CgroupDriver = settings.CgroupDriver,
+            ActiveState = unit.ActiveState,
+            Steps = results,
+            Status = Summary.Of(results),
+            Duration = session.Elapsed,
+        };
+    }
+
+    /// <exception cref="EtcdHostException">Of the answer: the kubelet is unfit, or what was asked for does not fit it.</exception>
+    public static HostQuery<KubeletDecision> Query(MemberSite site, KubeletOptions options)
+    {
+        return new(KubeletLeftovers.Look(options), Decide)
+        {
+            Steps = MemberSteps.KubeletService(options, EveryFile),
+            Needs = [KubeletFacts.Query],
+        };
+
+        KubeletDecision Decide(HostAnswer answer)
+        {
+            UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
+            KubeletFacts facts = answer.Of(KubeletFacts.Query);
+            if (Unfit(unit, facts.Version) is { } id)
+            {
+                throw new EtcdHostException(id, site.HostName) { Subject = site.Member };
+            }
+
+            if (KubernetesNode.Refusal(site.HostName, site.Member, facts.Kubeconfig) is { } refusal)
+            {
+                throw refusal;
+            }
+
+            if (KubeletDemands.Unmet(site, options, facts).Select(unmet => unmet.Error).FirstOrDefault() is { } error)
+            {
+                throw error;
+            }
+
+            KubeletSettings settings = KubeletChoice.Decide(
+                site.HostName, options, facts.Version, site.Topology.KubernetesVersion, facts.Runtimes) with
+            { Program = facts.Program ?? KubeletSettings.PageProgram };
+            List<string> warnings = [.. settings.Warnings];
+            IReadOnlyList<StepChange> changes = KubeletLeftovers.Keep(
+                StepComparer.Compare(MemberSteps.KubeletService(options, settings), answer.State), answer, options, settings, warnings);
+            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } told ? told : null, unit, changes);
+        }
+    }
+
+    /// <summary>The id of the error of a host that has no kubelet to configure; null when it has one.</summary>
+    public static string? Unfit(UnitState unit, string? version)
+        => unit.LoadState == "not-found" ? "KubeletMissing"
+            : unit.LoadState == "masked" ? "KubeletMasked"
+            : version is null ? "KubeletProgramMissing"
+            : null;
+
+    private static async Task<UnitState> RestartAsync(
+        HostSession session, MemberSite site, UnitState unit, StepTools tools, CancellationToken cancellationToken)
+    {
+        TimeSpan wait = tools.KubeletTimeout, limit = wait + TimeSpan.FromSeconds(30);
+        string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdProvesKubelet);
+        RemoteOutput restarted = await session.ChangeAsync("ask systemd to restart the kubelet", script, limit, cancellationToken);
+        restarted.ThrowIfFailed();
+        tools.OnlyWaits?.Invoke();
+        script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);
+        RemoteOutput answer = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
+        if (answer.ExitCode == UnitRestart.NotRunning)
+        {
+            string journal = KubeletJournal.Excerpt(answer.Text);
+            string said = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
+            throw new EtcdHostException("KubeletNotRunning", site.HostName, wait.TotalSeconds, said) { Subject = site.Member };
+        }
+
+        return HostLook.ReadUnitLine(answer.ThrowIfFailed().Answer);
+    }
+}

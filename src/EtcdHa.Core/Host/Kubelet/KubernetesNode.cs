@@ -1,0 +1,38 @@
+namespace EtcdHa.Core.Host.Kubelet;
+
+/// <summary>Detects a kubelet that belongs to a Kubernetes cluster.</summary>
+internal static class KubernetesNode
+{
+    // The running command line and the unit both count: a stopped kubelet rejoins its cluster at the next start. The unit's variables count
+    // only if its command uses variables. On a new host, kubeadm's drop-in names kubeconfig files that do not exist.
+    private const string Script = """
+        shown=$(systemctl show -p MainPID -p ExecStart -p Environment -p EnvironmentFiles -- kubelet.service 2>/dev/null) || shown=
+        words= variables= files= previous=
+        while IFS= read -r line; do
+            case $line in
+                MainPID=[1-9]*) words="$words $({ tr '\000' ' ' < "/proc/${line#*=}/cmdline"; } 2>/dev/null || :)" ;;
+                ExecStart=*) words="$words ${line#*=}" ;;
+                Environment=*) variables="$variables ${line#*=}" ;;
+                EnvironmentFile*=/*) line=${line#*=}; files="$files ${line%% *}" ;;
+            esac
+        done <<END
+        $shown
+        END
+        case $words in *'$'*) words="$words $variables $(grep -hv '^ *#' $files /dev/null 2>/dev/null || :)" ;; esac
+        case $words in *kubeconfig*) ;; *) exit 0 ;; esac
+        set -f
+        for word in $(printf '%s' "$words" | tr "=\"'" '   '); do
+            case $previous in
+                --kubeconfig | --bootstrap-kubeconfig) if [ -f "$word" ]; then printf 'kubeconfig|%s\n' "$word"; fi ;;
+            esac
+            previous=$word
+        done
+        """;
+
+    /// <summary>The existing kubeconfig that the kubelet runs with or is configured with; null when there is none.</summary>
+    public static HostQuery<string?> KubeconfigQuery { get; } = new(Script, answer => answer.Value("kubeconfig"));
+
+    /// <summary>The error for a host whose kubelet has a kubeconfig; null when it has none.</summary>
+    public static EtcdHostException? Refusal(string hostName, EtcdMember member, string? kubeconfig)
+        => kubeconfig is null ? null : new("KubeletBelongsToCluster", hostName, kubeconfig) { Subject = member };
+}

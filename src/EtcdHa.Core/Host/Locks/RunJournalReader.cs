@@ -1,0 +1,141 @@
+using System.Globalization;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Locks;
+
+/// <summary>Reads what <see cref="HostLockScript"/> prints. What a power cut left odd is passed over, never an error.</summary>
+internal static class RunJournalReader
+{
+    /// <summary>Every run of a host, newest first; the holder of the lock among them, whether or not it is in the journal.</summary>
+    /// <param name="answer">What <see cref="HostLockScript.Tell"/> printed.</param>
+    public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)
+    {
+        EtcdRunJournal? holder = Holder(answer);
+        List<EtcdRunJournal> runs = [.. Journals(answer, "journal", holder)];
+        if (holder is not null && !runs.Exists(r => r.RunId == holder.RunId))
+        {
+            runs.Add(holder);
+        }
+
+        return [.. runs.OrderByDescending(r => r.StartedAt)];
+    }
+
+    /// <summary>The run that holds the lock; null when nobody does, or its time is over.</summary>
+    public static EtcdRunJournal? Holder(RemoteAnswer answer)
+    {
+        Dictionary<string, string> fields = Fields(answer.Values("lock"));
+        if (!fields.ContainsKey("run") || answer.Value("now")?.Split('|') is not [var clock, var uptime])
+        {
+            return null;
+        }
+
+        bool isBusy = answer.Value("busy") is not null;
+        DateTimeOffset beat = Time(Seconds(clock) + Number(fields, "beat") - Seconds(uptime));
+        DateTimeOffset expires = Time(beat.ToUnixTimeSeconds() + Number(fields, "expiry"));
+        return !isBusy && expires <= Time(clock)
+            ? null
+            : Run(answer.Host, fields, [], EtcdRunState.Running) with { LastHeartbeat = beat, ExpiresAt = expires, IsStepRunning = isBusy };
+    }
+
+    /// <summary>The run an interrupted one's journal tells of; null when there is none.</summary>
+    public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
+
+    private static IEnumerable<EtcdRunJournal> Journals(RemoteAnswer answer, string name, EtcdRunJournal? holder)
+    {
+        string[] lines = answer.Values(name);
+        IEnumerable<int> runs = Enumerable.Range(0, lines.Length).Where(i => lines[i].StartsWith("run|", StringComparison.Ordinal));
+        int[] starts = [.. runs, lines.Length];
+        foreach ((int start, int end) in starts.Zip(starts.Skip(1)))
+        {
+            string[] own = lines[start..end];
+            Dictionary<string, string> fields = Fields(own);
+            EtcdRunJournalStep[] steps = [.. Steps(answer.Host, own)];
+            EtcdRunJournal? alive = holder?.RunId == fields["run"] ? holder : null;
+            string last = own.LastOrDefault(
+                l => l.Contains('|', StringComparison.Ordinal) && !l.StartsWith("noted|", StringComparison.Ordinal))
+                ?? "";
+            DateTimeOffset? ended = last.StartsWith("end|", StringComparison.Ordinal) ? Time(last["end|".Length..]) : null;
+            EtcdRunState state = alive is not null ? EtcdRunState.Running
+                : ended is null ? EtcdRunState.Interrupted
+                : steps.Any(s => s.EndedAt is null) || fields.ContainsKey("stopped") ? EtcdRunState.Stopped
+                : steps.All(s => s.Succeeded) && !fields.ContainsKey("failed") ? EtcdRunState.Completed
+                : EtcdRunState.Failed;
+            yield return Run(answer.Host, fields, steps, state) with
+            {
+                EndedAt = ended,
+                LastHeartbeat = alive?.LastHeartbeat,
+                ExpiresAt = alive?.ExpiresAt,
+                IsStepRunning = alive?.IsStepRunning ?? false,
+            };
+        }
+    }
+
+    private static IEnumerable<EtcdRunJournalStep> Steps(string host, string[] lines)
+    {
+        EtcdRunJournalStep? open = null;
+        foreach (string[] line in lines.Select(l => l.Split('|', 3)).Where(l => l.Length == 3))
+        {
+            if (line[0] == "step")
+            {
+                if (open is not null)
+                {
+                    yield return open;
+                }
+
+                open = new EtcdRunJournalStep { Action = line[2], HostName = host, StartedAt = Time(line[1]) };
+            }
+            else if (open is not null && line[0] is "done" or "stopped")
+            {
+                yield return open! with { EndedAt = Time(line[1]), Succeeded = line[2] == "0" };
+                open = null;
+            }
+        }
+
+        if (open is not null)
+        {
+            yield return open;
+        }
+    }
+
+    private static EtcdRunJournal Run(
+        string host, Dictionary<string, string> fields, IReadOnlyList<EtcdRunJournalStep> steps, EtcdRunState state) => new()
+        {
+            RunId = Text(fields, "run"),
+            HostName = host,
+            Owner = Text(fields, "owner"),
+            ProcessId = (int)Number(fields, "pid"),
+            Command = Text(fields, "command"),
+            Cluster = Text(fields, "cluster"),
+            PlanHash = Text(fields, "plan") is { Length: > 0 } hash ? hash : null,
+            State = state,
+            StartedAt = Time(Text(fields, "since")),
+            Steps = steps,
+        };
+
+    // The last line of a name counts.
+    private static Dictionary<string, string> Fields(IEnumerable<string> lines)
+    {
+        var fields = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (string[] line in lines.Select(l => l.Split('|', 2)).Where(l => l.Length == 2))
+        {
+            fields[line[0]] = RemoteText.Clean(line[1]);
+        }
+
+        return fields;
+    }
+
+    private static string Text(Dictionary<string, string> fields, string name) => fields.GetValueOrDefault(name, "");
+
+    private static long Number(Dictionary<string, string> fields, string name) => Seconds(Text(fields, name));
+
+    private static DateTimeOffset Time(string seconds) => Time(Seconds(seconds));
+
+    private static DateTimeOffset Time(long seconds)
+        => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
+
+    // No time of a host comes near to the limit, and sums of a few do not overflow.
+    private static long Seconds(string digits)
+        => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
+            ? Math.Min(seconds, long.MaxValue / 4)
+            : 0;
+}

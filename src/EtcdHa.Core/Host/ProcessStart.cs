@@ -1,0 +1,39 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.Steps;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>When programs of a host started: the CAs that etcd and API servers trust they read only then.</summary>
+internal static class ProcessStart
+{
+    public const string ApiServer = "kube-apiserver";
+    public const string Etcd = "etcd";
+
+    // As HostLook tells it of a unit's process: rounded up. A process in another network namespace belongs to a tenant's pod.
+    private const string Function = """
+        started() {
+            boot=$(sed -n 's/^btime //p' /proc/stat)
+            for process in /proc/[0-9]*; do
+                { read -r comm < "$process/comm"; } 2>/dev/null || continue
+                [ "$comm" = "$1" ] || continue
+                [ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
+                stat=$(cat "$process/stat" 2>/dev/null) || continue
+                set -- "$1" ${stat##*) }
+                [ "$2" = Z ] || printf 'started|%s\n' "$((boot + ${21} / 100 + 1))"
+            done
+        }
+
+        """;
+
+    /// <summary>Whether such a program runs.</summary>
+    public static HostQuery<bool> IsRunning(string program)
+        => new($"{Function}started {program}", answer => answer.Values("started").Length > 0);
+
+    /// <summary>Whether one started before a file was changed.</summary>
+    public static HostQuery<bool> IsBeforeChangeOf(string program, string path) => new(
+        $"{Function}started {program}",
+        answer => answer.Values("started").Any(s => long.Parse(s, CultureInfo.InvariantCulture) < answer.State.Paths[path].ModifiedAt))
+    {
+        Steps = [new PendingFileStep(path, "", 0)],
+    };
+}

@@ -1,8 +1,0 @@
-using EtcdHa.Core.Planning;
-
-namespace EtcdHa.Core.Hosts.Preflight;
-
-/// <summary>What a check of one host is about.</summary>
-internal sealed record PreflightSubject(
-    EtcdTopology Topology, EtcdMember Member, string HostName, ExpectedFiles Expected, PreflightOptions Options, DateTimeOffset Now)
-    : MemberSite(Topology, Member, HostName, Expected.StagingPath ?? "");

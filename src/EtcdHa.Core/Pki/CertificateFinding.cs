@@ -1,4 +1,0 @@
-namespace EtcdHa.Core.Pki;
-
-/// <param name="ErrorId">The error that says so, a key of <c>Errors.resx</c>.</param>
-internal sealed record CertificateFinding(string ErrorId, string Text);

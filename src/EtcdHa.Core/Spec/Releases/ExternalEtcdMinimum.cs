@@ -1,0 +1,25 @@
+namespace EtcdHa.Core.Spec.Releases;
+
+/// <summary>kubeadm's preflight check ExternalEtcdVersion, which refuses an external etcd that is too old.</summary>
+internal static class ExternalEtcdMinimum
+{
+    /// <summary>The warning for a control plane whose kubeadm would refuse the topology's etcd. Null if kubeadm accepts the version, or if
+    /// the image tag names no version.</summary>
+    /// <param name="kubernetesVersion">The version of the control plane.</param>
+    /// <exception cref="EtcdTopologyException">A Kubernetes version is invalid or unknown.</exception>
+    public static string? Warning(EtcdTopology topology, string kubernetesVersion)
+    {
+        var kubeadm = KubernetesVersion.Parse(kubernetesVersion);
+        Version minimum = KubernetesReleases.Find(kubeadm, topology.ImageTag).MinimumExternalEtcd.At(kubeadm.Patch);
+        if (EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is not { } etcd || etcd >= minimum)
+        {
+            return null;
+        }
+
+        // The minimum itself may have no image, and newer patch releases have fewer known defects.
+        Version advised = KubernetesReleases.NewestEtcd(minimum.Minor)!;
+        return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, and the topology has etcd {etcd}: kubeadm init "
+            + $"will fail its preflight check ExternalEtcdVersion. To upgrade a running cluster, run Update-EtcdCluster -EtcdVersion "
+            + $"{advised}. For a new cluster, give New-EtcdTopology a newer -ImageTag.";
+    }
+}

@@ -1,0 +1,37 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace EtcdHa.Core.Spec.Releases;
+
+/// <summary>A released Kubernetes version. Major, minor and patch are all needed: kubeadm takes <c>v1.36</c> or <c>stable-1</c> for a label
+/// and asks the network what it means today (K: util/version.go), which would make two runs differ.</summary>
+internal readonly partial record struct KubernetesVersion(int Major, int Minor, int Patch)
+{
+    /// <summary>Reads <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>: not three numbers, or a pre-release.</exception>
+    public static KubernetesVersion Parse(string text) =>
+        TryParse(text, out KubernetesVersion version)
+            ? version
+            : throw new EtcdTopologyException("KubernetesVersionInvalid", text);
+
+    /// <summary>Reads <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
+    public static bool TryParse([NotNullWhen(true)] string? text, out KubernetesVersion version)
+    {
+        Match match = Form().Match(text ?? "");
+        version = match.Success ? new(Number(match, 1), Number(match, 2), Number(match, 3)) : default;
+        return match.Success;
+    }
+
+    /// <summary>True for 1.<paramref name="minor"/>.<paramref name="patch"/> and every newer version.</summary>
+    public bool IsSince(int minor, int patch = 0) => (Major, Minor, Patch).CompareTo((1, minor, patch)) >= 0;
+
+    /// <summary><c>vX.Y.Z</c>, as kubeadm writes it.</summary>
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"v{Major}.{Minor}.{Patch}");
+
+    private static int Number(Match match, int group) =>
+        int.Parse(match.Groups[group].ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"\Av?(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Form();
+}

@@ -1,0 +1,25 @@
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>Rules for the backup schedule of a topology.</summary>
+internal static class BackupScheduleRules
+{
+    public const int MaxKeepLast = 1000;
+
+    // A systemd calendar repeats evenly only for divisors of an hour or a day.
+    private static readonly int[] IntervalMinutes = [15, 30, 60, 120, 180, 240, 360, 480, 720, 1440];
+
+    public static bool IsValid(EtcdBackupScheduleSettings schedule)
+        => IntervalMinutes.Any(minutes => TimeSpan.FromMinutes(minutes) == schedule.Interval)
+            && schedule.KeepLast is >= 1 and <= MaxKeepLast;
+
+    /// <exception cref="EtcdTopologyException"><c>BackupScheduleInvalid</c>.</exception>
+    public static void Check(EtcdBackupScheduleSettings? schedule)
+    {
+        if (schedule is not null && !IsValid(schedule))
+        {
+            throw new EtcdTopologyException("BackupScheduleInvalid", GoDuration.Format(schedule.Interval), schedule.KeepLast);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>Rules for the control plane hosts of a topology.</summary>
+internal static class ControlPlaneRules
+{
+    /// <summary>What a command reports when the topology lists no control plane host.</summary>
+    public const string NotListed = "The API servers' client certificate was not checked, because the topology lists no control plane "
+        + "hosts. Run Copy-EtcdClientFiles HOST, or add the hosts to controlPlane in the topology file.";
+
+    /// <summary>The control plane hosts; empty when none is listed.</summary>
+    public static IReadOnlyList<EtcdSshTarget> ControlPlaneHosts(this EtcdTopology topology) => topology.ControlPlane ?? [];
+
+    /// <exception cref="EtcdTopologyException"><c>ControlPlaneNotListed</c>.</exception>
+    public static void RequireHosts(EtcdTopology topology)
+    {
+        if (topology.ControlPlaneHosts().Count == 0)
+        {
+            throw new EtcdTopologyException("ControlPlaneNotListed", topology) { Subject = topology };
+        }
+    }
+
+    /// <summary>The topology with more control plane hosts. A host that is listed already gets the new SSH settings.</summary>
+    public static EtcdTopology WithControlPlaneHosts(this EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts) => topology with
+    {
+        ControlPlane = [.. topology.ControlPlaneHosts().Concat(hosts).GroupBy(h => Endpoint(h, topology)).Select(same => same.Last())],
+    };
+
+    /// <summary>The listed host that a target refers to; null when it is not listed.</summary>
+    public static EtcdSshTarget? FindControlPlaneHost(this EtcdTopology topology, EtcdSshTarget target)
+        => topology.ControlPlaneHosts().FirstOrDefault(listed => Endpoint(listed, topology) == Endpoint(target, topology));
+
+    /// <summary>Refuses another certificates directory for only some of the hosts: the topology records one for all of them.</summary>
+    /// <exception cref="EtcdTopologyException"><c>ControlPlaneDirectoryDiffers</c>.</exception>
+    public static void RequireOneDirectory(EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts, string directory)
+    {
+        string current = topology.ControlPlaneCertificatesDirectory;
+        EtcdSshTarget?[] others = [.. topology.ControlPlaneHosts().Except(hosts.Select(topology.FindControlPlaneHost))];
+        if (directory != current && others.Length > 0)
+        {
+            string names = string.Join(", ", others.AsEnumerable());
+            throw new EtcdTopologyException("ControlPlaneDirectoryDiffers", directory, names, current) { Subject = directory };
+        }
+    }
+
+    /// <exception cref="EtcdTopologyException"><c>ControlPlaneHostDuplicate</c>, <c>PortInvalid</c>, <c>TimeoutInvalid</c>.</exception>
+    public static void Check(EtcdTopology topology)
+    {
+        HashSet<string> seen = [];
+        foreach (EtcdSshTarget host in topology.ControlPlaneHosts())
+        {
+            MemberRules.CheckPort(host.HostName, "SSH", host.Port);
+            MemberRules.CheckTimeout(host.ConnectTimeout, host.HostName);
+            if (!seen.Add(Endpoint(host, topology)))
+            {
+                throw new EtcdTopologyException("ControlPlaneHostDuplicate", host.HostName);
+            }
+        }
+    }
+
+    private static string Endpoint(EtcdSshTarget host, EtcdTopology topology) => EtcdUrls.HostAndPort(
+        IpLiteral.Canonical(host.HostName.ToLowerInvariant()), host.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
+}

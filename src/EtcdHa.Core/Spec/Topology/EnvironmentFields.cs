@@ -1,0 +1,79 @@
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>Reads and writes <c>extraEnvs</c>, in a topology file as in kubeadm's: a name with a value or with <c>valueFrom.fieldRef</c>.
+/// The other sources of a value are known and refused: the kubelet has no API server to ask when it starts a static pod.</summary>
+internal static class EnvironmentFields
+{
+    public static readonly string[] Variable = ["name", "value", "valueFrom"];
+
+    private static readonly string[] Source = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"];
+
+    private static readonly string[] FieldReference = ["apiVersion", "fieldPath"];
+
+    /// <summary>Reads a variable; a value is needed unless <paramref name="valueIsOptional"/>, as in Kubernetes' own type.</summary>
+    public static EtcdEnvironmentVariable Read(YamlMapReader map, bool valueIsOptional)
+    {
+        string name = map.RequiredText("name");
+        if (map.Map("valueFrom", "valueFrom of environment variable", Source) is not YamlMapReader source)
+        {
+            return new(name, valueIsOptional ? map.Text("value") ?? "" : map.RequiredText("value"));
+        }
+
+        string? refused = Source.Skip(1).FirstOrDefault(s => source.Find(s) is not null);
+        if (refused is not null)
+        {
+            throw map.Error(source.Find(refused)!, "EnvironmentSourceRefused", name, refused);
+        }
+
+        YamlMapReader reference = source.Map("fieldRef", "fieldRef of environment variable", FieldReference)
+            ?? throw map.Error(source.Node, "TopologyFileFieldMissing", "valueFrom of environment variable", "fieldRef");
+        if (reference.Text("apiVersion") is string api and not ("v1" or ""))
+        {
+            throw map.Error(
+                reference.Find("apiVersion")!, "TopologyFileValueInvalid", "apiVersion of fieldRef", api, "v1, or leave it out");
+        }
+
+        return reference.Text("fieldPath") is { Length: > 0 } path
+            ? new(name, map.Text("value") ?? "") { FieldPath = path }
+            : throw map.Error(reference.Node, "TopologyFileFieldMissing", "fieldRef of environment variable", "fieldPath");
+    }
+
+    public static EtcdEnvironmentVariable Read(YamlMapReader map) => Read(map, valueIsOptional: false);
+
+    /// <summary>Writes extra arguments and environment variables, both lists of names and values.</summary>
+    public static void Write(
+        YamlLines yaml, int column, IReadOnlyList<EtcdNameValue> arguments, IReadOnlyList<EtcdEnvironmentVariable> variables)
+    {
+        if (arguments.Count > 0)
+        {
+            yaml.Line(column, "extraArgs:");
+        }
+
+        foreach (EtcdNameValue argument in arguments)
+        {
+            yaml.Text(column, "- name", argument.Name);
+            yaml.Text(column + 2, "value", argument.Value);
+        }
+
+        if (variables.Count > 0)
+        {
+            yaml.Line(column, "extraEnvs:");
+        }
+
+        foreach (EtcdEnvironmentVariable variable in variables)
+        {
+            yaml.Text(column, "- name", variable.Name);
+            if (variable.FieldPath is null)
+            {
+                yaml.Text(column + 2, "value", variable.Value);
+                continue;
+            }
+
+            yaml.Line(column + 2, "valueFrom:");
+            yaml.Line(column + 4, "fieldRef:");
+            yaml.Text(column + 6, "fieldPath", variable.FieldPath);
+        }
+    }
+}

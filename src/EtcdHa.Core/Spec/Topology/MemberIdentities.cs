@@ -1,0 +1,30 @@
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>What is known of a cluster's members before it exists.</summary>
+internal static class MemberIdentities
+{
+    /// <summary>One row a member, in the topology's order.</summary>
+    /// <exception cref="EtcdTopologyException">The Kubernetes version is not known, so that neither is the image.</exception>
+    public static IReadOnlyList<EtcdMemberIdentity> Of(EtcdTopology topology, string? stagingPath)
+    {
+        bool areKnown = EtcdIds.AreKnown(topology);
+        string? clusterId = areKnown ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
+        return
+        [
+            .. topology.Members.Select(member => new EtcdMemberIdentity
+            {
+                Topology = topology,
+                Member = member,
+                StagingPath = stagingPath,
+                MemberId = areKnown ? EtcdIds.Hex(EtcdIds.MemberId(topology, member)) : null,
+                ClusterId = clusterId,
+                PeerUrl = member.PeerUrl(topology),
+                ClientUrl = member.ClientUrl(topology),
+                MetricsUrl = member.MetricsUrl(topology),
+                Image = EtcdImage.For(topology),
+            }),
+        ];
+    }
+}

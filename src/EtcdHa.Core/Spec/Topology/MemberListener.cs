@@ -1,0 +1,50 @@
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>An address and port a member listens on.</summary>
+/// <param name="Use"><c>client</c>, <c>peer</c>, <c>metrics</c> or <c>HTTP</c>.</param>
+/// <param name="Flag">The flag that says it.</param>
+/// <param name="Host">An IP address in canonical form.</param>
+internal sealed record MemberListener(string Use, string Flag, string Host, int Port)
+{
+    private static readonly Dictionary<string, string> Uses = new(StringComparer.Ordinal)
+    {
+        [EtcdFlags.ListenMetricsUrls] = "metrics",
+        ["listen-client-http-urls"] = "HTTP",
+    };
+
+    /// <summary>Every listener of a member; none of a URL that etcd refuses.</summary>
+    public static IEnumerable<MemberListener> Of(EtcdMember member, EtcdTopology topology)
+    {
+        (string Flag, string Url)[] given = [.. GivenUrls(topology.For(member))];
+        (string, string)[] metrics = given.Any(g => g.Flag == EtcdFlags.ListenMetricsUrls) ? []
+            : [(EtcdFlags.ListenMetricsUrls, member.MetricsUrl(topology))];
+        return
+        [
+            new("client", "listen-client-urls", member.Address, member.EffectiveClientPort(topology)),
+            new("peer", "listen-peer-urls", member.Address, member.EffectivePeerPort(topology)),
+            .. metrics.Concat(given).Distinct().Select(g => Of(g.Item1, g.Item2)).OfType<MemberListener>(),
+        ];
+    }
+
+    /// <summary>The URLs of listeners that extra arguments give.</summary>
+    public static IEnumerable<(string Flag, string Url)> GivenUrls(EtcdTopology topology)
+        => from flag in Uses.Keys
+           let urls = topology.ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value
+           where urls is not null
+           from url in urls.Split(',')
+           select (flag, url.Trim());
+
+    /// <summary>The listener of a URL, or null where etcd wants another: "expected IP in URL for binding", "must not contain a
+    /// path".</summary>
+    public static MemberListener? Of(string flag, string url)
+        => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")
+            ? new(Uses[flag], flag, parsed.IsAddress ? parsed.Host : "127.0.0.1", parsed.Port)
+            : null;
+
+    /// <summary>Whether the other one finds its port taken. Go listens on every address of both families where either's unspecified one is
+    /// named.</summary>
+    public bool IsInTheWayOf(MemberListener other)
+        => Port == other.Port && (Host == other.Host || Host is "0.0.0.0" or "::" || other.Host is "0.0.0.0" or "::");
+}

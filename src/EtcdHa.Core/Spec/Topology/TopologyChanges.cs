@@ -1,0 +1,68 @@
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>What a command changes in the operator's topology file. Each change sets only the fields that the command decided.</summary>
+internal static class TopologyChanges
+{
+    /// <summary>Records the cluster's identity and one member.</summary>
+    /// <param name="file">The topology that the file holds.</param>
+    /// <param name="desired">The topology after the command.</param>
+    /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
+    public static EtcdTopology WithMemberOf(this EtcdTopology file, EtcdTopology desired, EtcdMember changed)
+    {
+        EtcdMember? old = file.Members.FirstOrDefault(m => m.Name == changed.Name)
+            ?? file.Members.FirstOrDefault(m => m.Address == changed.Address);
+        EtcdMember? now = old is null ? null : old with { Name = changed.Name, Address = changed.Address, SshTarget = changed.SshTarget };
+        return file with
+        {
+            ClusterId = desired.ClusterId ?? file.ClusterId,
+            CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
+
+            // A file without a token leaves the token to the staging folder.
+            InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
+            Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
+                : now is null ? [.. file.Members, changed]
+                : [.. file.Members.Select(m => m == old ? now : m)],
+        };
+    }
+
+    /// <summary>Records the versions, and the extra arguments, whose names depend on the etcd version.</summary>
+    /// <param name="file">The topology that the file holds.</param>
+    /// <param name="desired">The topology after the command.</param>
+    public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with
+    {
+        KubernetesVersion = desired.KubernetesVersion,
+        KubeadmApiVersion = desired.KubeadmApiVersion,
+        ImageTag = desired.ImageTag,
+        ExtraArgs = desired.ExtraArgs,
+        Members =
+        [
+            .. file.Members.Select(
+                m => desired.Members.FirstOrDefault(d => d.Name == m.Name) is { } now ? m with { ExtraArgs = now.ExtraArgs } : m),
+        ],
+    };
+
+    /// <summary>Records everything that a refresh reads from the hosts.</summary>
+    /// <param name="file">The topology that the file holds.</param>
+    /// <param name="refreshed">The topology after the refresh.</param>
+    public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
+    {
+        ClusterId = refreshed.ClusterId,
+        CaKeyHost = refreshed.CaKeyHost,
+        BackupSchedule = refreshed.BackupSchedule,
+        InitialClusterToken = refreshed.InitialClusterToken,
+        IsTokenGenerated = refreshed.IsTokenGenerated,
+        ImageRepository = refreshed.ImageRepository,
+        KeyAlgorithm = refreshed.KeyAlgorithm,
+        CertificateValidity = refreshed.CertificateValidity,
+        CaCertificateValidity = refreshed.CaCertificateValidity,
+        HealthCheckTimeout = refreshed.HealthCheckTimeout,
+        ExtraEnvs = refreshed.ExtraEnvs,
+        ServerCertSans = refreshed.ServerCertSans,
+        PeerCertSans = refreshed.PeerCertSans,
+        Members =
+        [
+            .. refreshed.Members.Select(m => file.Members.FirstOrDefault(f => (f.Name, f.Address) == (m.Name, m.Address)) is { } listed
+                ? m with { SshTarget = listed.SshTarget } : m),
+        ],
+    };
+}

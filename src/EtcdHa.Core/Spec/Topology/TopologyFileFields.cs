@@ -1,0 +1,34 @@
+namespace EtcdHa.Core.Spec.Topology;
+
+/// <summary>The field names of the topology file, by the mapping they stand in. Reader, writer and schema use the same.</summary>
+internal static class TopologyFileFields
+{
+    public static readonly string[] Topology =
+    [
+        "apiVersion", "kind", "name", "kubernetesVersion", "kubeadmApiVersion", "imageRepository", "imageTag", "dataDir", "certificatesDir",
+        "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
+        "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "serverCertSANs", "peerCertSANs",
+        "caKeyHost", "kubelet", "throughSsh",
+        "extraArgs", "extraEnvs", "ssh",
+        "controlPlane", "controlPlaneCertificatesDir", "backupSchedule", "members",
+    ];
+
+    public static readonly string[] Member =
+    [
+        "name", "address", "dnsName", "ssh", "clientPort", "peerPort", "metricsPort", "serverCertSANs", "peerCertSANs", "extraArgs",
+        "extraEnvs", "kubelet",
+    ];
+
+    public static readonly string[] BackupSchedule = ["interval", "keepLast"];
+
+    public static readonly string[] NameValue = ["name", "value"];
+
+    public static readonly string[] Ssh =
+    [
+        "user", "port", "identityFile", "certificateFile", "identitiesOnly", "identityAgent", "knownHostsFile", "hostKeyPolicy",
+        "connectTimeout", "commandTimeout", "sudoMode", "jumpHost", "allowWeakAlgorithms",
+    ];
+
+    /// <summary>A member's <c>ssh</c>, or one of <c>jumpHost</c>, when it is a mapping.</summary>
+    public static readonly string[] SshTarget = ["host", .. Ssh, "hostKeyFingerprint", "configFile"];
+}

@@ -1,0 +1,143 @@
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Spec.Topology;
+
+internal static class TopologyFileReader
+{
+    public static EtcdTopology Read(string yaml, string fileName)
+    {
+        YamlTree root = YamlMapReader.Parsed(fileName, () => YamlTree.Parse(yaml));
+        var map = new YamlMapReader(fileName, "the topology", root, TopologyFileFields.Topology);
+        if (map.Text("apiVersion") != TopologyFile.ApiVersion || map.Text("kind") != TopologyFile.Kind)
+        {
+            throw map.Error(map.Node, "TopologyFileKind", TopologyFile.ApiVersion, TopologyFile.Kind);
+        }
+
+        var defaults = new EtcdTopology { Members = [], KubernetesVersion = map.RequiredText("kubernetesVersion") };
+        string? token = map.Text("initialClusterToken");
+        return defaults with
+        {
+            Name = map.Text("name"),
+            KubeadmApiVersion = map.Text("kubeadmApiVersion"),
+            ImageRepository = map.Text("imageRepository"),
+            ImageTag = map.Text("imageTag"),
+            DataDirectory = map.Text("dataDir") ?? defaults.DataDirectory,
+            CertificatesDirectory = map.Text("certificatesDir") ?? defaults.CertificatesDirectory,
+            ClientPort = map.Number("clientPort") ?? defaults.ClientPort,
+            PeerPort = map.Number("peerPort") ?? defaults.PeerPort,
+            MetricsPort = map.Number("metricsPort") ?? defaults.MetricsPort,
+            KeyAlgorithm = map.Choice("encryptionAlgorithm", KeyAlgorithmNames.Find, KeyAlgorithmNames.All) ?? defaults.KeyAlgorithm,
+            CertificateValidity = map.Duration("certificateValidityPeriod") ?? defaults.CertificateValidity,
+            CaCertificateValidity = map.Duration("caCertificateValidityPeriod") ?? defaults.CaCertificateValidity,
+            CaKeyHost = map.Text("caKeyHost"),
+            Kubelet = KubeletFields.Read(map),
+            ThroughSsh = map.Boolean("throughSsh") ?? false,
+            HealthCheckTimeout = map.Duration("healthCheckTimeout") ?? defaults.HealthCheckTimeout,
+            InitialClusterToken = token == TopologyFile.NoToken ? null : token,
+            IsTokenGenerated = token is null || (token != TopologyFile.NoToken && map.Boolean("initialClusterTokenGenerated") == true),
+            ClusterId = map.Text("clusterId"),
+            ServerCertSans = map.Texts("serverCertSANs") ?? [],
+            PeerCertSans = map.Texts("peerCertSANs") ?? [],
+            ExtraArgs = [.. Arguments(map)],
+            ExtraEnvs = [.. Variables(map)],
+            Ssh = map.Map("ssh", "ssh", TopologyFileFields.Ssh) is YamlMapReader ssh ? SshOptions(new EtcdSshSettings(), ssh) : new(),
+            ControlPlane = map.Items("controlPlane")?.Select(node => SshTarget(map, node, "control plane host")).ToArray(),
+            ControlPlaneCertificatesDirectory = map.Text("controlPlaneCertificatesDir") ?? defaults.ControlPlaneCertificatesDirectory,
+            BackupSchedule = BackupSchedule(map.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule)),
+            Members = [.. map.Maps("members", "member", TopologyFileFields.Member).Select(Member)],
+        };
+    }
+
+    private static EtcdMember Member(YamlMapReader map) => new(map.RequiredText("name"), map.RequiredText("address"))
+    {
+        DnsName = map.Text("dnsName"),
+        ClientPort = map.Number("clientPort"),
+        PeerPort = map.Number("peerPort"),
+        MetricsPort = map.Number("metricsPort"),
+        ServerCertSans = map.Texts("serverCertSANs") ?? [],
+        PeerCertSans = map.Texts("peerCertSANs") ?? [],
+        ExtraArgs = [.. Arguments(map)],
+        ExtraEnvs = [.. Variables(map)],
+        Kubelet = KubeletFields.Read(map),
+        SshTarget = SshTarget(map),
+    };
+
+    private static EtcdBackupScheduleSettings? BackupSchedule(YamlMapReader? map)
+    {
+        var defaults = new EtcdBackupScheduleSettings();
+        return map is null ? null : new()
+        {
+            Interval = map.Duration("interval") ?? defaults.Interval,
+            KeepLast = map.Number("keepLast") ?? defaults.KeepLast,
+        };
+    }
+
+    // As kubeadm's v1beta4 has them, a list, or as its older versions do, a mapping.
+    private static IEnumerable<EtcdNameValue> Arguments(YamlMapReader map) => map.Find("extraArgs") is YamlMap free
+        ? free.Entries.Select(e => new EtcdNameValue(e.Key.Value, map.Literal(e.Value, $"extra argument {e.Key.Value}")))
+        : map.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
+            .Select(a => new EtcdNameValue(a.RequiredText("name"), a.RequiredLiteral("value")));
+
+    private static IEnumerable<EtcdEnvironmentVariable> Variables(YamlMapReader map)
+        => map.Maps("extraEnvs", "environment variable", EnvironmentFields.Variable).Select(EnvironmentFields.Read);
+
+    // Of a topology, or of one host.
+    private static T SshOptions<T>(T ssh, YamlMapReader map)
+        where T : EtcdSshOptions
+    {
+        EtcdSshOptions options = ssh;
+        return (T)(options with
+        {
+            UserName = map.Text("user"),
+            Port = map.Number("port"),
+            IdentityFile = map.Texts("identityFile"),
+            CertificateFile = map.Texts("certificateFile"),
+            IdentitiesOnly = map.Boolean("identitiesOnly"),
+            IdentityAgent = map.Text("identityAgent"),
+            KnownHostsFile = map.Texts("knownHostsFile"),
+            HostKeyPolicy = Choice<EtcdHostKeyPolicy>(map, "hostKeyPolicy"),
+            ConnectTimeout = map.Duration("connectTimeout"),
+            CommandTimeout = map.Duration("commandTimeout"),
+            SudoMode = Choice<EtcdSudoMode>(map, "sudoMode"),
+            JumpHost = JumpHosts(map),
+            AllowWeakAlgorithms = map.Boolean("allowWeakAlgorithms"),
+        });
+    }
+
+    private static EtcdSshTarget? SshTarget(YamlMapReader member) =>
+        member.Find("ssh") is YamlTree node ? SshTarget(member, node, "ssh of member") : null;
+
+    private static EtcdSshTarget[]? JumpHosts(YamlMapReader map) =>
+        map.Items("jumpHost")?.Select(node => SshTarget(map, node, "jump host")).ToArray();
+
+    private static EtcdSshTarget SshTarget(YamlMapReader parent, YamlTree node, string what)
+    {
+        if (node is not YamlMap)
+        {
+            string text = parent.TextOf(node, what);
+            try
+            {
+                return new EtcdSshTarget(text);
+            }
+            catch (EtcdTopologyException e)
+            {
+                throw parent.Error(e, node, "TopologyFileValueInvalid", what, text, "[user@]host[:port], or a mapping with the field host");
+            }
+        }
+
+        YamlMapReader map = parent.Map(node, what, TopologyFileFields.SshTarget);
+        var target = new EtcdSshTarget(map.RequiredText("host"), null, null)
+        {
+            HostKeyFingerprint = map.Text("hostKeyFingerprint"),
+            ConfigFile = map.Text("configFile"),
+        };
+        return SshOptions(target, map);
+    }
+
+    public static T? Choice<T>(YamlMapReader map, string field)
+        where T : struct, Enum => map.Choice(
+        field,
+        name => Enum.GetValues<T>().Where(p => p.ToString() == name).Select(p => (T?)p).FirstOrDefault(),
+        Enum.GetNames<T>());
+}

@@ -1,0 +1,131 @@
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Staging;
+
+internal static class TopologyStore
+{
+    /// <summary>Reads a topology file; relative paths in it become relative to the file.</summary>
+    /// <exception cref="EtcdTopologyException">The file is not a topology, with line and column; <c>TopologyFileUnreadable</c>: it cannot
+    /// be read.</exception>
+    public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
+
+    // The topology as it is when read from that path.
+    private static EtcdTopology At(string path, EtcdTopology topology)
+    {
+        string folder = Path.GetDirectoryName(path) ?? "";
+        string AbsolutePath(string file) => file.StartsWith('~') ? file : Path.GetFullPath(file, folder);
+        IReadOnlyList<string>? Absolute(IReadOnlyList<string>? files) => files?.Select(AbsolutePath).ToArray();
+
+        // $NAME stands for what an environment variable holds, as in ssh_config.
+        string? AbsoluteAgent(string? agent)
+            => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : AbsolutePath(agent);
+        T AbsoluteOptions<T>(T ssh)
+            where T : EtcdSshOptions
+        {
+            EtcdSshOptions options = ssh;
+            return (T)(options with
+            {
+                IdentityFile = Absolute(ssh.IdentityFile),
+                CertificateFile = Absolute(ssh.CertificateFile),
+                IdentityAgent = AbsoluteAgent(ssh.IdentityAgent),
+                KnownHostsFile = Absolute(ssh.KnownHostsFile),
+                JumpHost = ssh.JumpHost?.Select(AbsoluteTarget).ToArray(),
+            });
+        }
+
+        EtcdSshTarget AbsoluteTarget(EtcdSshTarget target) => AbsoluteOptions(target) with
+        {
+            ConfigFile = target.ConfigFile is null or "none" ? target.ConfigFile : AbsolutePath(target.ConfigFile),
+        };
+        return topology with
+        {
+            Path = path,
+            Ssh = AbsoluteOptions(topology.Ssh),
+            ControlPlane = topology.ControlPlane?.Select(AbsoluteTarget).ToArray(),
+            Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : AbsoluteTarget(m.SshTarget) })],
+        };
+    }
+
+    /// <summary>Changes a topology file in place. Only the values that change are edited: comments, key order, quoting, relative paths,
+    /// line endings, byte order mark and file mode stay.</summary>
+    /// <param name="change">Receives the topology as <see cref="Load"/> returns it.</param>
+    /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file is unchanged.</exception>
+    public static void Update(string path, Func<EtcdTopology, EtcdTopology> change)
+    {
+        string text = WorkstationFile.Read(path);
+        EtcdTopology old = At(path, TopologyFile.Read(text, path));
+        EtcdTopology desired = change(old);
+
+        // If the smallest edit is not enough, the second attempt also rewrites values that the file only spells differently.
+        string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
+            ?? throw new EtcdStagingException("TopologyFileUnwritable", path, "its YAML layout cannot be edited in place");
+        WorkstationFile.WriteWhole(path, edited, keepEncoding: true);
+
+        string? Edit(YamlTree before)
+        {
+            try
+            {
+                string result = YamlEditor.Apply(text, before, Tree(desired));
+                EtcdTopology read = At(path, TopologyFile.Read(result, path));
+                return TopologyFile.Write(read) == TopologyFile.Write(At(path, desired)) ? result : null;
+            }
+            catch (Exception e) when (e is YamlTreeException or EtcdTopologyException)
+            {
+                return null;
+            }
+        }
+
+        // The default API version depends on the Kubernetes version, so a file that spells it out must follow an upgrade.
+        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TopologyFile.Write(topology)
+            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.Differing(topology) is null
+                ? $"kubeadmApiVersion: {api}\n" : ""));
+    }
+
+    /// <summary>The topology of a file; null if the file is missing or is not a valid topology.</summary>
+    public static EtcdTopology? TryLoad(string path)
+    {
+        try
+        {
+            return TopologyRules.Validate(Load(path)).Topology;
+        }
+        catch (EtcdTopologyException)
+        {
+            return null;
+        }
+    }
+
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: it cannot be read.</exception>
+    public static KubeadmConfigText LoadKubeadmConfig(string path) =>
+        new(path, WorkstationFile.Read(path));
+
+    /// <summary>Writes a topology file atomically. A file that means the same is not touched; another topology is edited in
+    /// place.</summary>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a file that differs is there and <paramref name="replace"/> is
+    /// false; <c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: what is there cannot be compared.</exception>
+    public static void Export(EtcdTopology topology, string path, bool withSchema, bool replace)
+    {
+        topology = Exported(topology);
+        if (TryLoad(path) is not { } existing)
+        {
+            WorkstationFile.Write(TopologyFile.Write(topology), path, replace);
+        }
+        else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
+        {
+            Update(path, _ => replace ? topology : throw new EtcdStagingException("TopologyFileExists", path));
+        }
+
+        if (withSchema)
+        {
+            WorkstationFile.WriteWhole(Path.Combine(Path.GetDirectoryName(path)!, TopologyFile.SchemaFileName), TopologyFile.Schema);
+        }
+    }
+
+    // An exported token counts as given, whoever generated it.
+    private static EtcdTopology Exported(EtcdTopology topology)
+        => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
+}

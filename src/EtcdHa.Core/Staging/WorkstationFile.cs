@@ -1,0 +1,86 @@
+using System.Text;
+
+namespace EtcdHa.Core.Staging;
+
+/// <summary>Files of text that the operator names: topologies, plans, reports, configurations. They hold no secret.</summary>
+internal static class WorkstationFile
+{
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>.</exception>
+    public static string Read(string path) => Find(path) ?? throw Unreadable(new FileNotFoundException("there is no such file"), path);
+
+    /// <summary>Writes a file, whole or not at all; the same bytes stay untouched.</summary>
+    /// <returns>What was done.</returns>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a file that differs is there and <paramref name="replace"/> is
+    /// false; <c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: what is there cannot be compared.</exception>
+    public static EtcdChange Write(string text, string path, bool replace)
+    {
+        string? existing = replace && !File.Exists(path) ? null : Find(path);
+        if (!replace && existing is not null && existing != text)
+        {
+            throw new EtcdStagingException("TopologyFileExists", path);
+        }
+
+        WriteWhole(path, text);
+        return existing is null ? EtcdChange.Created : existing == text ? EtcdChange.Unchanged : EtcdChange.Updated;
+    }
+
+    private static string? Find(string path)
+    {
+        try
+        {
+            return File.Exists(path) || Directory.Exists(path) ? File.ReadAllText(path) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unreadable(e, path);
+        }
+    }
+
+    /// <summary>Writes a file beside the one a link leads to, and renames it over that. The same bytes stay untouched. None of it is a
+    /// secret: the umask decides who reads it.</summary>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
+    /// <remarks>An existing file keeps its mode. With <paramref name="keepEncoding"/> it also keeps its byte order mark.</remarks>
+    public static void WriteWhole(string path, string text, bool keepEncoding = false)
+    {
+        try
+        {
+            var file = new FileInfo(path);
+            string target = file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
+            if (File.Exists(target) && File.ReadAllText(target) == text)
+            {
+                return;
+            }
+
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            string temporary = $"{target}.{Guid.NewGuid():N}.tmp";
+            try
+            {
+                File.WriteAllText(temporary, text, keepEncoding ? EncodingOf(target) : new UTF8Encoding());
+                if (!OperatingSystem.IsWindows() && File.Exists(target))
+                {
+                    File.SetUnixFileMode(temporary, File.GetUnixFileMode(target));
+                }
+
+                File.Move(temporary, target, overwrite: true);
+            }
+            finally
+            {
+                File.Delete(temporary);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdStagingException(e, "TopologyFileUnwritable", path, e.Message);
+        }
+    }
+
+    private static Encoding EncodingOf(string path)
+    {
+        using var reader = new StreamReader(path, new UTF8Encoding(), detectEncodingFromByteOrderMarks: true);
+        reader.Peek();
+        return reader.CurrentEncoding;
+    }
+
+    private static EtcdTopologyException Unreadable(Exception e, string path) => new(e, "TopologyFileUnreadable", path, e.Message);
+}

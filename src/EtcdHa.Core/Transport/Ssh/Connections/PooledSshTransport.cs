@@ -1,0 +1,47 @@
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Transport.Ssh.Connections;
+
+/// <summary>One user's share of a pooled connection: disposing it gives the share back.</summary>
+/// <param name="giveBack">Takes the share back; true: nobody new is to get the connection.</param>
+internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> giveBack) : ISshTransport
+{
+    private volatile bool _isDoubtful;
+    private int _isGivenBack;
+
+    public bool IsOpen => connection.IsOpen;
+    public bool CanConverse => connection.CanConverse;
+
+    public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken) =>
+        WatchAsync(() => connection.ExecuteAsync(command, standardInput, cancellationToken));
+
+    public Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken) =>
+        WatchAsync(() => connection.ConverseAsync(command, dialogue, cancellationToken));
+
+    public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken) =>
+        WatchAsync(() => connection.ConnectAsync(host, port, cancellationToken));
+
+    public ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isGivenBack, 1) == 0)
+        {
+            giveBack(_isDoubtful);
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    private async Task<T> WatchAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (Exception e) when (e is OperationCanceledException or EtcdSshException { ErrorId: "SshConnectionLost" })
+        {
+            // The host may hang: a new connection shows it sooner than another command on this one would.
+            _isDoubtful = true;
+            throw;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Transport.Ssh.Connections;
+
+/// <summary>Lends one pool of connections to commands that are under way together, and closes it behind the last.</summary>
+internal sealed class SshConnectionLeases
+{
+    private readonly object _lock = new();
+    private SshConnectionPool? _pool;
+    private int _count;
+
+    public SshConnectionLease Take()
+    {
+        lock (_lock)
+        {
+            _count++;
+            return new SshConnectionLease(_pool ??= new SshConnectionPool(), Return);
+        }
+    }
+
+    private void Return()
+    {
+        SshConnectionPool? ended = null;
+        lock (_lock)
+        {
+            if (--_count == 0)
+            {
+                (ended, _pool) = (_pool, null);
+            }
+        }
+
+        ended?.Dispose();
+    }
+}
+
+/// <summary>One command's share in the connections of its pipeline.</summary>
+internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack) : IDisposable
+{
+    private Action? _giveBack = giveBack;
+
+    public bool IsConnected(ResolvedSshTarget target) => pool.IsConnected(target);
+
+    /// <inheritdoc cref="SshConnectionPool.Through"/>
+    public ISshConnector Through(Func<ISshConnector, ISshConnector> opener) => pool.Through(opener);
+
+    /// <summary>Returns the lease; the last one closes the connections, within 300 ms. May be called more than once.</summary>
+    public void Dispose() => Interlocked.Exchange(ref _giveBack, null)?.Invoke();
+}

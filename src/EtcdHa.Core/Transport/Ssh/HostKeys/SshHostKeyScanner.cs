@@ -1,0 +1,164 @@
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Jump;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Renci.SshNet;
+
+namespace EtcdHa.Core.Transport.Ssh.HostKeys;
+
+/// <summary>Shows the keys a host presents without logging in: each connection ends at the key, before any user name is sent.</summary>
+internal static class SshHostKeyScanner
+{
+    private static readonly string[][] Kinds =
+    [
+        ["ssh-ed25519"],
+        ["ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521"],
+        ["rsa-sha2-512", "rsa-sha2-256"],
+    ];
+
+    /// <summary>Asks a host for its keys and looks them up. known_hosts is read, never written, whatever the policy.</summary>
+    /// <param name="hops">Connects to jump hosts: they are logged in to, the host is not.</param>
+    /// <returns>At least one key: Ed25519, ECDSA, RSA, as far as the host has them; then its certificate, if it has one.</returns>
+    /// <exception cref="EtcdSshException">The host cannot be reached, or has no such key; or known_hosts cannot be read.</exception>
+    public static async Task<IReadOnlyList<EtcdSshHostKey>> ScanAsync(
+        ResolvedSshTarget target, ISshConnector hops, CancellationToken cancellationToken)
+    {
+        KnownHosts knownHosts = KnownHostsStore.Load(target);
+        HostCertificateCheck check = new(target, knownHosts, TimeProvider.System);
+        SshJumps jumps = new(hops);
+        SortedDictionary<int, SshHostKey> keys = [];
+        bool isVerified = true;
+
+        // A host presents one key a connection, and sshd holds connections without a login against who makes them (sshd_config(5),
+        // PerSourcePenalties). So each asks for every kind that is not there yet, and the first for a certificate, which holds a key, too.
+        while (keys.Count < Kinds.Length)
+        {
+            bool asksForCertificate = keys.Count == 0 && isVerified;
+            string[] missing = [.. Kinds.Where((_, kind) => !keys.ContainsKey(kind)).SelectMany(names => names)];
+            try
+            {
+                SshHostKey key = await AskAsync(target, jumps, Offer, cancellationToken);
+                if (!keys.TryAdd(Array.FindIndex(Kinds, names => names.Any(name => SshAlgorithms.KeyType(name) == key.Type)), key))
+                {
+                    break;
+                }
+            }
+            catch (EtcdSshException e) when (e.ErrorId == "SshNoCommonAlgorithm" && keys.Count > 0)
+            {
+                break;
+            }
+            catch (EtcdSshException) when (asksForCertificate && check.Presented is not null)
+            {
+                isVerified = false;
+            }
+
+            void Offer(ConnectionInfo connection)
+            {
+                SshAlgorithms.OfferHostKeys(connection, missing);
+                if (asksForCertificate)
+                {
+                    HostCertificateOffer.Add(connection, target, check.Counts);
+                }
+            }
+        }
+
+        IEnumerable<EtcdSshHostKey> plain = keys.Values.Select(key => Describe(key, target, knownHosts));
+        return check.Presented is null ? [.. plain] : [.. plain, Describe(check, isVerified, target)];
+    }
+
+    private static EtcdSshHostKey Describe(SshHostKey key, ResolvedSshTarget target, KnownHosts knownHosts)
+    {
+        HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
+
+        // A key of a type that is not listed is new, even if one of another type is listed.
+        bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
+        EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
+            ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown
+            : verdict.Status switch
+            {
+                HostKeyStatus.Trusted => EtcdSshHostKeyStatus.Known,
+                HostKeyStatus.Revoked => EtcdSshHostKeyStatus.Revoked,
+                HostKeyStatus.Changed when concernsKey => EtcdSshHostKeyStatus.Changed,
+                _ => EtcdSshHostKeyStatus.Unknown,
+            };
+        return new EtcdSshHostKey
+        {
+            HostName = target.HostName,
+            Port = target.Port,
+            Type = key.Type,
+            Fingerprint = key.Fingerprint,
+            Status = status,
+            KnownAt = concernsKey ? verdict.Entry!.Place : null,
+            KnownHostsLine = $"{target.KnownHostsName.Text} {key}",
+        };
+    }
+
+    private static EtcdSshHostKey Describe(HostCertificateCheck check, bool isVerified, ResolvedSshTarget target)
+    {
+        SshCertificate certificate = check.Presented!;
+        string? problem = check.Problem ?? (isVerified ? null : HostCertificateCheck.WrongSignature);
+        KnownHostsName name = target.KnownHostsName;
+        return new EtcdSshHostKey
+        {
+            HostName = target.HostName,
+            Port = target.Port,
+            Type = certificate.Type,
+            Fingerprint = certificate.Key.Fingerprint,
+            Status = check.Authority.Status switch
+            {
+                HostKeyStatus.Revoked => EtcdSshHostKeyStatus.Revoked,
+                HostKeyStatus.Trusted => problem is null ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Invalid,
+                _ => EtcdSshHostKeyStatus.Unknown,
+            },
+            KnownAt = check.Authority.Entry?.Place,
+            KnownHostsLine = $"@cert-authority {name.Text} {certificate.Authority}",
+            AuthorityFingerprint = certificate.Authority.Fingerprint,
+            Principals = [.. certificate.Principals.Select(SshErrors.Plain)],
+            ValidAfter = certificate.ValidAfter == 0 ? null : SshCertificate.DateOf(certificate.ValidAfter),
+            ValidBefore = SshCertificate.DateOf(certificate.ValidBefore),
+            Problem = problem,
+        };
+    }
+
+    private static async Task<SshHostKey> AskAsync(
+        ResolvedSshTarget target, SshJumps jumps, Action<ConnectionInfo> offer, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        TaskCompletionSource<SshHostKey?> presented = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        NoneAuthenticationMethod nobody = new(target.UserName);
+        SshRoute? route = await jumps.OpenAsync(target, cancellationToken);
+        ConnectionInfo connection = SshRoute.Connect(target, route, nobody);
+        SshAlgorithms.Configure(connection, new HashSet<string>(), target.AllowWeakAlgorithms);
+        offer(connection);
+        SshClient client = new(connection);
+        client.HostKeyReceived += (_, e) =>
+        {
+            e.CanTrust = false;
+            presented.TrySetResult(SshHostKey.FromBlob(e.HostKey));
+        };
+        Task connected = Blocking.Run(client.Connect);
+        Blocking.Afterwards(connected, () =>
+        {
+            SshNetTransport.DisposeQuietly(client);
+            nobody.Dispose();
+            _ = route?.DisposeAsync().AsTask();
+        });
+        try
+        {
+            await connected.WaitAsync(target.ConnectTimeout, cancellationToken);
+        }
+        catch (Exception e)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!presented.Task.IsCompleted)
+            {
+                throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
+            }
+
+            // Refused as meant: the key is there, and so is its signature.
+        }
+
+        SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;
+        return key ?? throw new EtcdSshHostKeyException("SshHostKeyUnreadable", target.ToString()) { Subject = target.ToString() };
+    }
+}

@@ -1,0 +1,326 @@
+using System.Threading.Channels;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using Renci.SshNet;
+using Renci.SshNet.Common;
+using Renci.SshNet.Messages;
+using Renci.SshNet.Messages.Connection;
+
+namespace EtcdHa.Core.Transport.Ssh.Jump;
+
+/// <summary>A TCP connection that a host makes (RFC 4254, 7.2). At most one window is received ahead of who reads it.</summary>
+internal sealed class SshDirectChannel : Stream
+{
+    private const int Window = 2 << 20;
+    private const int Packet = 32 << 10;
+
+    private readonly Session _session;
+    private readonly uint _number;
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Channel<ReadOnlyMemory<byte>> _received = Channel.CreateUnbounded<ReadOnlyMemory<byte>>();
+    private readonly object _lock = new();
+    private readonly object _sending = new();
+    private uint _peer;
+    private long _peerWindow;
+    private int _peerPacket;
+    private int _credit = Window;
+    private ReadOnlyMemory<byte> _unread;
+    private int _read;
+    private bool _isOver;
+    private bool _isDisposed;
+    private bool _isCloseSent;
+
+    private SshDirectChannel(Session session, uint number)
+    {
+        _session = session;
+        _number = number;
+        session.ChannelOpenConfirmationReceived += OnOpened;
+        session.ChannelOpenFailureReceived += OnRefused;
+        session.ChannelDataReceived += OnData;
+        session.ChannelWindowAdjustReceived += OnWindow;
+        session.ChannelEofReceived += OnEof;
+        session.ChannelCloseReceived += OnClose;
+        session.Disconnected += OnDisconnected;
+        session.ErrorOccured += OnDisconnected;
+    }
+
+    /// <param name="number">The channel's number, not used by any other channel of the connection.</param>
+    /// <param name="host">Address or name to connect to, as the host sees it.</param>
+    /// <exception cref="SshChannelRefusedException">The host does not connect.</exception>
+    /// <exception cref="SshConnectionException">The host's connection broke.</exception>
+    public static async Task<SshDirectChannel> OpenAsync(
+        Session session, uint number, string host, int port, CancellationToken cancellationToken)
+    {
+        SshDirectChannel channel = new(session, number);
+        try
+        {
+            ChannelOpenMessage open = new(number, Window, Packet, new DirectTcpipInfo(host, port));
+            await Blocking.Run(() => SshNetInternals.SendMessage(session, open)).WaitAsync(cancellationToken);
+            await channel._opened.Task.WaitAsync(cancellationToken);
+            return channel;
+        }
+        catch
+        {
+            channel.Dispose();
+            throw;
+        }
+    }
+
+    public override bool CanRead => true;
+    public override bool CanWrite => true;
+    public override bool CanSeek => false;
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        while (_unread.IsEmpty)
+        {
+            if (!await _received.Reader.WaitToReadAsync(cancellationToken))
+            {
+                return 0;
+            }
+
+            _received.Reader.TryRead(out _unread);
+        }
+
+        int length = Math.Min(buffer.Length, _unread.Length);
+        _unread[..length].CopyTo(buffer);
+        _unread = _unread[length..];
+        _read += length;
+        if (_read >= Window / 2)
+        {
+            GiveCredit(_read);
+            _read = 0;
+        }
+
+        return length;
+    }
+
+    /// <summary>Blocks while the host takes no more. What is written after it closed the channel goes nowhere: reading tells.</summary>
+    public override void Write(byte[] buffer, int offset, int count)
+    {
+        for (int sent = 0, size; sent < count && (size = TakeWindow(count - sent)) > 0; sent += size)
+        {
+            Send(new ChannelDataMessage(_peer, buffer, offset + sent, size));
+        }
+    }
+
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        // Who cancels may use the buffer again while it is still being sent.
+        byte[] bytes = buffer.ToArray();
+        await Blocking.Run(() => Write(bytes, 0, bytes.Length)).WaitAsync(cancellationToken);
+    }
+
+    public override void Flush()
+    {
+    }
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    /// <summary>Closes the channel, without waiting for the host.</summary>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                return;
+            }
+
+            _isDisposed = true;
+        }
+
+        End();
+        _session.ChannelDataReceived -= OnData;
+        _session.ChannelWindowAdjustReceived -= OnWindow;
+        _session.ChannelEofReceived -= OnEof;
+        _session.ChannelCloseReceived -= OnClose;
+        if (_opened.Task.IsCompletedSuccessfully)
+        {
+            _ = Blocking.Run(() => Send(new ChannelCloseMessage(_peer)));
+        }
+
+        if (_opened.Task.IsCompleted)
+        {
+            Forget();
+        }
+    }
+
+    // The peer's answer to the opening may come after nobody waits for it any more: then the channel is closed at once.
+    private void OnOpened(object? sender, MessageEventArgs<ChannelOpenConfirmationMessage> e)
+    {
+        if (e.Message.LocalChannelNumber != _number)
+        {
+            return;
+        }
+
+        bool isLate;
+        lock (_lock)
+        {
+            _peer = e.Message.RemoteChannelNumber;
+            _peerWindow = e.Message.InitialWindowSize;
+            _peerPacket = (int)Math.Min(e.Message.MaximumPacketSize, Packet);
+            isLate = _isDisposed;
+            _opened.TrySetResult();
+        }
+
+        if (isLate)
+        {
+            Forget();
+            _ = Blocking.Run(() => Send(new ChannelCloseMessage(_peer)));
+        }
+    }
+
+    private void OnRefused(object? sender, MessageEventArgs<ChannelOpenFailureMessage> e)
+    {
+        if (e.Message.LocalChannelNumber == _number)
+        {
+            _opened.TrySetException(new SshChannelRefusedException(e.Message.ReasonCode, e.Message.Description));
+            Forget();
+        }
+    }
+
+    private void OnData(object? sender, MessageEventArgs<ChannelDataMessage> e)
+    {
+        if (e.Message.LocalChannelNumber != _number)
+        {
+            return;
+        }
+
+        bool isWithinWindow;
+        lock (_lock)
+        {
+            _credit -= e.Message.Size;
+            isWithinWindow = _credit >= 0;
+        }
+
+        if (isWithinWindow)
+        {
+            // The message's buffer is used again for the next one.
+            _received.Writer.TryWrite(e.Message.Data.AsSpan(e.Message.Offset, e.Message.Size).ToArray());
+        }
+        else
+        {
+            End();
+        }
+    }
+
+    private void OnWindow(object? sender, MessageEventArgs<ChannelWindowAdjustMessage> e)
+    {
+        if (e.Message.LocalChannelNumber == _number)
+        {
+            lock (_lock)
+            {
+                _peerWindow += e.Message.BytesToAdd;
+                Monitor.PulseAll(_lock);
+            }
+        }
+    }
+
+    private void OnEof(object? sender, MessageEventArgs<ChannelEofMessage> e)
+    {
+        if (e.Message.LocalChannelNumber == _number)
+        {
+            _received.Writer.TryComplete();
+        }
+    }
+
+    private void OnClose(object? sender, MessageEventArgs<ChannelCloseMessage> e)
+    {
+        if (e.Message.LocalChannelNumber == _number)
+        {
+            End();
+        }
+    }
+
+    private void OnDisconnected(object? sender, EventArgs e)
+    {
+        _opened.TrySetException(new SshConnectionException("The connection was lost."));
+        End();
+        Forget();
+    }
+
+    // Nothing more comes, and nothing more is sent. What was received is still there to read.
+    private void End()
+    {
+        _received.Writer.TryComplete();
+        lock (_lock)
+        {
+            _isOver = true;
+            Monitor.PulseAll(_lock);
+        }
+    }
+
+    private void Forget()
+    {
+        _session.ChannelOpenConfirmationReceived -= OnOpened;
+        _session.ChannelOpenFailureReceived -= OnRefused;
+        _session.Disconnected -= OnDisconnected;
+        _session.ErrorOccured -= OnDisconnected;
+    }
+
+    private void GiveCredit(int bytes)
+    {
+        lock (_lock)
+        {
+            _credit += bytes;
+            if (_isOver)
+            {
+                return;
+            }
+        }
+
+        Send(new ChannelWindowAdjustMessage(_peer, (uint)bytes));
+    }
+
+    private int TakeWindow(int wanted)
+    {
+        lock (_lock)
+        {
+            while (_peerWindow == 0 && !_isOver)
+            {
+                Monitor.Wait(_lock);
+            }
+
+            int size = _isOver ? 0 : (int)Math.Min(Math.Min(wanted, _peerPacket), _peerWindow);
+            _peerWindow -= size;
+            return size;
+        }
+    }
+
+    // Nothing may follow the closing message: a host ends the whole connection when something does.
+    private void Send(Message message)
+    {
+        try
+        {
+            lock (_sending)
+            {
+                if (_isCloseSent)
+                {
+                    return;
+                }
+
+                _isCloseSent = message is ChannelCloseMessage;
+                SshNetInternals.SendMessage(_session, message);
+            }
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The connection broke: so did the channel.
+            End();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Net.Sockets;
+using System.Text;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Transport.Ssh.Jump;
+
+/// <summary>Finds the way to a host behind jump hosts, each a host like any other; one connection serves all behind it.</summary>
+internal sealed class SshJumps(ISshConnector hops)
+{
+    private const int MaximumHeard = 1024;
+    private static readonly TimeSpan HearingTime = TimeSpan.FromSeconds(3);
+
+    /// <returns>The way; the caller disposes it. Null when the host has no jump host.</returns>
+    /// <exception cref="EtcdSshException">As connecting to the last jump host throws it; or that one does not lead to the host.</exception>
+    public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+    {
+        if (target.JumpHosts.Count == 0)
+        {
+            return null;
+        }
+
+        ISshTransport hop = await HopAsync(target, cancellationToken);
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(target.ConnectTimeout);
+        try
+        {
+            return new SshRoute(hop, await hop.ConnectAsync(target.HostName, target.Port, limit.Token));
+        }
+        catch (Exception e)
+        {
+            await hop.DisposeAsync();
+            if (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            {
+                throw SshErrors.ConnectTimeout(e, target);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Hears what a host says that hung up before it said who it is: sshd's reason, or tcp wrappers' (RFC 4253, 4.2, allows text there).
+    /// SSH.NET reads past it, so the host is asked once more, without SSH. sshd does not count what it refuses like that.
+    /// </summary>
+    /// <returns>One line; "no message" when it says nothing, or is an SSH server this time.</returns>
+    public async Task<string> HearAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(HearingTime);
+        byte[] heard = new byte[MaximumHeard];
+        int length = 0;
+        try
+        {
+            using TcpClient direct = new();
+            await using ISshTransport? hop = target.JumpHosts.Count > 0 ? await HopAsync(target, limit.Token) : null;
+            if (hop is null)
+            {
+                await direct.ConnectAsync(target.HostName, target.Port, limit.Token);
+            }
+
+            await using Stream host = hop is null ? direct.GetStream() : await hop.ConnectAsync(target.HostName, target.Port, limit.Token);
+            for (int read = 1; read > 0 && !IsSsh(heard.AsSpan(0, length)); length += read)
+            {
+                read = await host.ReadAsync(heard.AsMemory(length), limit.Token);
+            }
+        }
+        catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
+        {
+            // What was heard until then is all there is to hear.
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        string said = IsSsh(heard.AsSpan(0, length)) ? "" : SshErrors.Plain(Encoding.UTF8.GetString(heard, 0, length));
+        return said.Length > 0 ? said : "no message";
+    }
+
+    private static bool IsSsh(ReadOnlySpan<byte> heard) => heard.StartsWith("SSH-"u8) || heard.IndexOf("\nSSH-"u8) >= 0;
+
+    private Task<ISshTransport> HopAsync(ResolvedSshTarget target, CancellationToken cancellationToken) =>
+        hops.ConnectAsync(target.JumpHosts[^1] with { JumpHosts = [.. target.JumpHosts.SkipLast(1)] }, cancellationToken);
+}

@@ -1,0 +1,121 @@
+using System.Buffers.Binary;
+using System.IO.Pipes;
+using System.Net.Sockets;
+using EtcdHa.Core.Transport.Ssh.HostKeys;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+
+namespace EtcdHa.Core.Transport.Ssh.Login;
+
+/// <summary>An ssh-agent, one connection a question. Its answers are not trusted: length, number of keys and time are limited.</summary>
+/// <param name="path">The Unix socket, or a pipe of Windows such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
+/// <param name="listTime">How long it may take to list its keys; null: 5 seconds.</param>
+/// <param name="signTime">How long it may take to sign; null: 60 seconds, since an agent may ask its user to confirm.</param>
+internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan? signTime = null)
+{
+    private const string PipePrefix = @"\\.\pipe\";
+
+    private readonly TimeSpan _listTime = listTime ?? TimeSpan.FromSeconds(5);
+    private readonly TimeSpan _signTime = signTime ?? TimeSpan.FromSeconds(60);
+
+    public string Path => path;
+
+    /// <summary>The name of a pipe of Windows.</summary>
+    /// <returns>The name within the pipes; null when the path is a socket's. Slashes count as backslashes, as for OpenSSH.</returns>
+    public static string? PipeName(string path)
+    {
+        string backslashed = path.Replace('/', '\\');
+        return backslashed.StartsWith(PipePrefix, StringComparison.OrdinalIgnoreCase) ? backslashed[PipePrefix.Length..] : null;
+    }
+
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: no answer, or nonsense.</exception>
+    public Task<IReadOnlyList<SshAgentIdentity>> ListAsync(CancellationToken cancellationToken) =>
+        AskAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
+
+    /// <param name="blob">The key or certificate, as the agent listed it.</param>
+    /// <param name="algorithm">The signature's algorithm, such as <c>rsa-sha2-512</c>.</param>
+    /// <returns>The signature in wire form.</returns>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: no answer, a refusal, or another signature.</exception>
+    public Task<byte[]> SignAsync(ReadOnlyMemory<byte> blob, byte[] data, string algorithm, CancellationToken cancellationToken)
+    {
+        byte flags = algorithm switch { SshAlgorithms.RsaSha256 => 2, SshAlgorithms.RsaSha512 => 4, _ => 0 };
+        byte[] question = SshAgentMessages.Sign(blob.Span, data, flags);
+        return AskAsync(question, answer => SshAgentMessages.Signature(answer.Span, algorithm), _signTime, cancellationToken);
+    }
+
+    private async Task<T> AskAsync<T>(
+        byte[] message, Func<ReadOnlyMemory<byte>, T> read, TimeSpan time, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(time);
+        try
+        {
+            return read(await ExchangeAsync(message, limit.Token));
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw Unavailable(null, FormattableString.Invariant($"it did not answer within {time.TotalSeconds} seconds"));
+        }
+        catch (FormatException e)
+        {
+            throw Unavailable(e, e.Message);
+        }
+        catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException or TimeoutException
+            or NotSupportedException or ArgumentException)
+        {
+            throw Unavailable(e, SshErrors.Plain(e.Message));
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ExchangeAsync(byte[] message, CancellationToken cancellationToken)
+    {
+        Stream stream = await ConnectAsync(cancellationToken);
+        await using (stream)
+        {
+            await stream.WriteAsync(SshWireReader.Written(message), cancellationToken);
+            byte[] header = new byte[sizeof(uint)];
+            await stream.ReadExactlyAsync(header, cancellationToken);
+            uint length = BinaryPrimitives.ReadUInt32BigEndian(header);
+            if (length > SshAgentMessages.MaximumLength)
+            {
+                throw new FormatException("its answer is none that an ssh-agent gives");
+            }
+
+            byte[] answer = new byte[length];
+            await stream.ReadExactlyAsync(answer, cancellationToken);
+            return answer;
+        }
+    }
+
+    private async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
+    {
+        if (PipeName(path) is { } pipe)
+        {
+            NamedPipeClientStream client = new(".", pipe, PipeDirection.InOut, PipeOptions.Asynchronous);
+            try
+            {
+                await client.ConnectAsync(cancellationToken);
+                return client;
+            }
+            catch
+            {
+                await client.DisposeAsync();
+                throw;
+            }
+        }
+
+        Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private EtcdSshAuthenticationException Unavailable(Exception? cause, string reason) =>
+        new(cause, "SshAgentUnavailable", path, reason) { Subject = path };
+}

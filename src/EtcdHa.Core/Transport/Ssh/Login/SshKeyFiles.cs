@@ -1,0 +1,135 @@
+using System.Security;
+using EtcdHa.Core.Transport.Ssh.HostKeys;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Renci.SshNet;
+using Renci.SshNet.Common;
+
+namespace EtcdHa.Core.Transport.Ssh.Login;
+
+/// <summary>Reads key and certificate files from the workstation's disk.</summary>
+internal static class SshKeyFiles
+{
+    private const int MaximumLength = 1 << 20;
+
+    private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
+        | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+
+    /// <summary>Reads an identity file: what can be told of it without a passphrase.</summary>
+    public static SshIdentityFile Read(string path)
+    {
+        SshHostKey? named = ReadPublicKey(path + ".pub");
+        return Open(path, named, content =>
+        {
+            SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content) ?? named;
+            if (SshKeyFileText.Refusal(content) is { } refusal)
+            {
+                return new SshIdentityFile(path, SshKeyFileText.PublicKey(content) ?? key) { Problem = Error(refusal, path) };
+            }
+
+            if (SshKeyFileText.IsEncryptedPkcs8(content))
+            {
+                return new SshIdentityFile(path, named) { IsEncrypted = true };
+            }
+
+            try
+            {
+                return new SshIdentityFile(path, Load(content, null));
+            }
+            catch (SshPassPhraseNullOrEmptyException)
+            {
+                return new SshIdentityFile(path, key) { IsEncrypted = true };
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                // The parser's own text is left out: it may quote the file.
+                return new SshIdentityFile(path, key) { Problem = Error("SshIdentityFileInvalid", path) };
+            }
+        });
+    }
+
+    /// <returns>The key; with the problem <c>SshPassphraseWrong</c> when it does not open the file.</returns>
+    public static SshIdentityFile Decrypt(string path, SecureString passphrase) => Open(path, null, content =>
+    {
+        try
+        {
+            return new SshIdentityFile(path, SecretText.Use(passphrase, text => Load(content, text)));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // Some formats cannot tell a wrong passphrase from a damaged file.
+            SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
+            return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error("SshPassphraseWrong", path) };
+        }
+    });
+
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileUnreadable</c>, <c>SshCertificateInvalid</c>.</exception>
+    public static SshCertificate ReadCertificate(string path) =>
+        SshKeyFileText.PublicKey(ReadContent(path, isPrivate: false)) is { } key
+            && SshCertificate.FromBlob(key.Blob.Span) is { } certificate
+            ? certificate
+            : throw Error("SshCertificateInvalid", path);
+
+    // The content is zeroed again; where it cannot be had, that is the file's problem.
+    private static SshIdentityFile Open(string path, SshHostKey? named, Func<byte[], SshIdentityFile> read)
+    {
+        byte[] content = [];
+        try
+        {
+            content = ReadContent(path, isPrivate: true);
+            return read(content);
+        }
+        catch (EtcdSshAuthenticationException e)
+        {
+            return new SshIdentityFile(path, named) { Problem = e };
+        }
+        finally
+        {
+            Array.Clear(content);
+        }
+    }
+
+    private static PrivateKeyFile Load(byte[] content, string? passphrase)
+    {
+        using MemoryStream stream = new(content, writable: false);
+        return new PrivateKeyFile(stream, passphrase);
+    }
+
+    private static SshHostKey? ReadPublicKey(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? SshKeyFileText.PublicKey(ReadContent(path, isPrivate: false)) : null;
+        }
+        catch (EtcdSshAuthenticationException)
+        {
+            return null;
+        }
+    }
+
+    private static byte[] ReadContent(string path, bool isPrivate)
+    {
+        try
+        {
+            using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            byte[] content = new byte[(int)Math.Min(stream.Length, MaximumLength)];
+            stream.ReadExactly(content);
+
+            // As ssh does it, with the key in hand: a public key may be read by anyone.
+            if (isPrivate && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & Others) != 0
+                && SshKeyFileText.PublicKey(content) is null)
+            {
+                Array.Clear(content);
+                throw Error("SshIdentityFileExposed", path);
+            }
+
+            return content;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
+        {
+            throw new EtcdSshAuthenticationException(e, "SshIdentityFileUnreadable", path, SshErrors.Plain(e.Message)) { Subject = path };
+        }
+    }
+
+    private static EtcdSshAuthenticationException Error(string id, string path) => new(id, path) { Subject = path };
+}

@@ -1,0 +1,92 @@
+using System.Security;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Renci.SshNet;
+using Renci.SshNet.Common;
+
+namespace EtcdHa.Core.Transport.Ssh.Login;
+
+/// <summary>A password, by one method only, the one the host takes: two tries count twice where accounts are locked.</summary>
+internal sealed partial class SshPasswordLogin : IDisposable
+{
+    private readonly string _host;
+    private readonly byte[] _bytes;
+    private readonly string _text;
+    private readonly Password _password;
+    private readonly Keyboard _keyboard;
+
+    public SshPasswordLogin(ResolvedSshTarget target, SecureString password)
+    {
+        _host = target.ToString();
+        _bytes = SecretText.Utf8(password);
+        _text = SecretText.Copy(password);
+        _password = new Password(this, target.UserName, _bytes);
+        _password.PasswordExpired += (_, _) => throw Error("SshPasswordExpired", _host);
+        _keyboard = new Keyboard(this, target.UserName);
+        _keyboard.AuthenticationPrompt += (_, e) => Answer(e);
+    }
+
+    public AuthenticationMethod[] Methods => [_password, _keyboard];
+
+    /// <summary>The method that was used; null: none yet.</summary>
+    public string? Used { get; private set; }
+
+    public void Dispose()
+    {
+        _password.Dispose();
+        _keyboard.Dispose();
+        Array.Clear(_bytes);
+        SecretText.Zero(_text);
+    }
+
+    // The one question a password answers is asked once and does not show what is typed.
+    private bool _isAnswered;
+
+    private void Answer(AuthenticationPromptEventArgs e)
+    {
+        AuthenticationPrompt[] questions = [.. e.Prompts];
+        if (questions.Length == 0)
+        {
+            return;
+        }
+
+        if (_isAnswered || questions is not [{ IsEchoed: false } question] || !AsksForPassword(question.Request))
+        {
+            throw Error("SshQuestionNotAnswered", _host, SshErrors.Plain(string.Join(" ", questions.Select(q => q.Request))));
+        }
+
+        _isAnswered = true;
+        question.Response = _text;
+    }
+
+    /// <summary>Whether the account's password is asked for. sshd asks in English. A wrong code counts as a failed login, too.</summary>
+    internal static bool AsksForPassword(string question)
+        => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);
+
+    [GeneratedRegex(@"\b(one[- ]?time|otp|code|token|new)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex OtherSecret();
+
+    private bool Claim(string method)
+    {
+        bool isFirst = Used is null || Used == method;
+        Used ??= method;
+        return isFirst;
+    }
+
+    private static EtcdSshAuthenticationException Error(string id, params object?[] arguments)
+        => new(id, arguments) { Subject = arguments[0] };
+
+    private sealed class Password(SshPasswordLogin login, string userName, byte[] password)
+        : PasswordAuthenticationMethod(userName, password)
+    {
+        public override AuthenticationResult Authenticate(Session session)
+            => login.Claim(Name) ? base.Authenticate(session) : AuthenticationResult.Failure;
+    }
+
+    private sealed class Keyboard(SshPasswordLogin login, string userName) : KeyboardInteractiveAuthenticationMethod(userName)
+    {
+        public override AuthenticationResult Authenticate(Session session)
+            => login.Claim(Name) ? base.Authenticate(session) : AuthenticationResult.Failure;
+    }
+}

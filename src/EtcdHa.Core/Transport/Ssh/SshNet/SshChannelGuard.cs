@@ -1,0 +1,131 @@
+using Renci.SshNet;
+using Renci.SshNet.Common;
+using Renci.SshNet.Messages.Connection;
+
+namespace EtcdHa.Core.Transport.Ssh.SshNet;
+
+/// <summary>
+/// Creates a command and keeps its data, EOF and signals from following the client's SSH_MSG_CHANNEL_CLOSE. sshd frees the channel at that
+/// message. It then ends the whole connection for a late message, or applies it to a new channel with the same number.
+/// </summary>
+/// <remarks>
+/// SSH.NET tests whether the channel is open outside the lock under which it closes the channel, so the test can be outdated when the
+/// message is sent. It closes a channel in two places: when the host's close arrives, and when the command is disposed. This class takes
+/// the lock of its senders before both.
+/// </remarks>
+internal sealed class SshChannelGuard : IDisposable
+{
+    private readonly Session _session;
+    private readonly uint? _number;
+    private readonly TaskCompletionSource _closedByHost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly object _sending = new();
+    private readonly object _windowLock = new();
+    private long _window;
+    private bool _isClosed;
+
+    /// <exception cref="SshConnectionException">The client is not connected.</exception>
+    public SshChannelGuard(SshClient client, string commandText)
+    {
+        // Handlers run in the order of their subscription, and SSH.NET's channel subscribes when the command is created.
+        _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
+        _session.ChannelOpenConfirmationReceived += OnOpened;
+        _session.ChannelWindowAdjustReceived += OnWindow;
+        _session.ChannelCloseReceived += OnClose;
+        Command = client.CreateCommand(commandText);
+        _number = SshNetInternals.ChannelNumberOf(Command);
+    }
+
+    public SshCommand Command { get; }
+
+    /// <summary>Completes when the host has closed the channel.</summary>
+    public Task ClosedByHost => _closedByHost.Task;
+
+    /// <summary>Sends something on the channel, unless the channel is closed.</summary>
+    /// <param name="send">Must not wait for the host: the thread that receives the host's messages may be waiting for it.</param>
+    public void Send(Action send)
+    {
+        lock (_sending)
+        {
+            if (!_isClosed)
+            {
+                send();
+            }
+        }
+    }
+
+    /// <summary>Writes to the command's input. Blocks while the host's window is full. Drops the rest if the channel closes.</summary>
+    public void Write(Stream input, ReadOnlyMemory<byte> data)
+    {
+        // The window is awaited here, so that SSH.NET never waits for it inside the lock.
+        while (TakeWindow(data.Length) is > 0 and int size)
+        {
+            Send(() => input.Write(data.Span[..size]));
+            data = data[size..];
+        }
+    }
+
+    /// <summary>Waits for a message that is being sent, and lets no further message through.</summary>
+    public void StopSending()
+    {
+        lock (_sending)
+        {
+            lock (_windowLock)
+            {
+                _isClosed = true;
+                Monitor.PulseAll(_windowLock);
+            }
+        }
+    }
+
+    /// <summary>Closes the channel and disposes the command.</summary>
+    public void Dispose()
+    {
+        StopSending();
+        _session.ChannelOpenConfirmationReceived -= OnOpened;
+        _session.ChannelWindowAdjustReceived -= OnWindow;
+        _session.ChannelCloseReceived -= OnClose;
+        Command.Dispose();
+    }
+
+    private int TakeWindow(int wanted)
+    {
+        const int Packet = 32 << 10;
+        lock (_windowLock)
+        {
+            while (wanted > 0 && _window == 0 && !_isClosed)
+            {
+                Monitor.Wait(_windowLock);
+            }
+
+            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(wanted, Packet), _window);
+            _window -= size;
+            return size;
+        }
+    }
+
+    private void OnOpened(object? sender, MessageEventArgs<ChannelOpenConfirmationMessage> e)
+        => AddWindow(e.Message, e.Message.InitialWindowSize);
+
+    private void OnWindow(object? sender, MessageEventArgs<ChannelWindowAdjustMessage> e) => AddWindow(e.Message, e.Message.BytesToAdd);
+
+    private void AddWindow(ChannelMessage message, uint bytes)
+    {
+        if (message.LocalChannelNumber == _number)
+        {
+            lock (_windowLock)
+            {
+                _window += bytes;
+                Monitor.PulseAll(_windowLock);
+            }
+        }
+    }
+
+    private void OnClose(object? sender, MessageEventArgs<ChannelCloseMessage> e)
+    {
+        if (e.Message.LocalChannelNumber == _number)
+        {
+            StopSending();
+            _closedByHost.TrySetResult();
+        }
+    }
+}

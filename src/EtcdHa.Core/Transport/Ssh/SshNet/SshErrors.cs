@@ -1,0 +1,122 @@
+using System.Globalization;
+using System.Net.Sockets;
+using EtcdHa.Core.Transport.Ssh.Jump;
+using EtcdHa.Core.Transport.Ssh.Login;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Renci.SshNet;
+using Renci.SshNet.Common;
+using Renci.SshNet.Messages.Transport;
+
+namespace EtcdHa.Core.Transport.Ssh.SshNet;
+
+/// <summary>Turns what SSH.NET and the socket throw into errors that name the host and say what to do.</summary>
+internal static class SshErrors
+{
+    // sshd's words (auth.c, auth_maxtries_exceeded).
+    private const string TooManyTries = "Too many authentication failures";
+
+    /// <param name="login">What was tried; null: nothing was to be.</param>
+    /// <param name="connection">The attempt's settings, which tell the algorithms offered, and how far it came.</param>
+    /// <param name="jumps">The way to ask a host that hung up why.</param>
+    public static async Task<Exception> ConnectingAsync(
+        Exception cause, ResolvedSshTarget target, SshLogin? login, Exception? refusal, ConnectionInfo connection, SshJumps jumps,
+        CancellationToken cancellationToken)
+    {
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        string subject = target.ToString();
+        string endPoint = EndPoint(target);
+        return cause switch
+        {
+            EtcdHaException => cause,
+            _ when IsHangUp(cause, connection) => HungUp(cause, target, await jumps.HearAsync(target, cancellationToken)),
+            SshAuthenticationException e => LoginRefused(e, subject, login),
+            SshConnectionException e when e.Message.Contains(TooManyTries, StringComparison.OrdinalIgnoreCase) && login is not null
+                => TooMany(e, subject, login),
+            TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
+                => ConnectTimeout(cause, target),
+            SocketException e => new EtcdSshException(e, "SshHostUnreachable", endPoint, Plain(e.Message)) { Subject = subject },
+            SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
+                => NoCommonAlgorithm(cause, target, connection),
+            // A host key of an algorithm that was not offered is looked up in SSH.NET's table and not found.
+            KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
+            _ => new EtcdSshException(cause, "SshConnectFailed", endPoint, Plain(cause.Message)) { Subject = subject },
+        };
+    }
+
+    /// <summary>True when a signature or a certificate's dates were wrong, or the key was not to be trusted.</summary>
+    public static bool IsUnverified(Exception cause) =>
+        cause is SshConnectionException { Message: "Host key could not be verified." };
+
+    // sshd's words (sshd.c) for whom PerSourcePenalties shut out.
+    private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
+    {
+        string id = said.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase) ? "SshShutOut" : "SshHungUp";
+        return new(cause, id, EndPoint(target), said) { Subject = target.ToString() };
+    }
+
+    // Before it said who it is.
+    private static bool IsHangUp(Exception cause, ConnectionInfo connection) => connection.ServerVersion is null && cause is
+        SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionAborted }
+        or SshConnectionException { DisconnectReason: DisconnectReason.ConnectionLost };
+
+    public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target) =>
+        new(cause, "SshConnectionLost", target.ToString()) { Subject = target.ToString() };
+
+    /// <summary>A host did not make the connection it was asked for.</summary>
+    public static EtcdSshException NotConnected(SshChannelRefusedException cause, string host, int port, ResolvedSshTarget through)
+    {
+        string id = cause.Reason switch
+        {
+            SshChannelRefusedException.Prohibited or SshChannelRefusedException.UnknownType => "SshJumpForwardingRefused",
+            SshChannelRefusedException.ConnectFailed => "SshUnreachableFromJumpHost",
+            _ => "SshJumpChannelRefused",
+        };
+        string endPoint = EndPoint(host, port);
+        string reason = cause.Message.Length > 0 ? Plain(cause.Message) : cause.Reason.ToString(CultureInfo.InvariantCulture);
+        return new EtcdSshException(cause, id, endPoint, through.ToString(), reason) { Subject = endPoint };
+    }
+
+    private static EtcdSshException NoCommonAlgorithm(Exception cause, ResolvedSshTarget target, ConnectionInfo connection) =>
+        new(cause, "SshNoCommonAlgorithm", EndPoint(target), Plain(cause.Message), SshAlgorithms.Offered(connection, cause.Message))
+        { Subject = target.ToString() };
+
+    public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target) =>
+        new(cause, "SshConnectTimeout", EndPoint(target), target.ConnectTimeout.TotalSeconds) { Subject = target.ToString() };
+
+    private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
+    {
+        // "No suitable authentication method found to complete authentication (password)." tells what the host offers;
+        // after "Permission denied (publickey)." the method is the one that was tried and offered.
+        int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
+        int close = cause.Message.LastIndexOf(')');
+        string offered = Plain(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
+        if (login is { IsEmpty: true })
+        {
+            return login.Skipped.Count > 0 ? login.Skipped[0] : new(cause, "SshNoIdentity", subject, offered) { Subject = subject };
+        }
+
+        return new(cause, "SshLoginRefused", subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
+    }
+
+    private static EtcdSshAuthenticationException TooMany(Exception cause, string subject, SshLogin login) =>
+        new(cause, "SshTooManyTries", subject, List(login.Tried), List(login.Untried), Skipped(login)) { Subject = subject };
+
+    private static string List(IReadOnlyList<string>? descriptions) =>
+        descriptions is { Count: > 0 } ? string.Join("; ", descriptions) : "nothing";
+
+    private static string Skipped(SshLogin? login) => string.Concat((login?.Skipped ?? []).Select(reason => " " + reason.Message));
+
+    /// <summary><c>host:port</c>, an IPv6 address in brackets.</summary>
+    private static string EndPoint(string host, int port) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");
+
+    private static string EndPoint(ResolvedSshTarget target) => EndPoint(target.HostName, target.Port);
+
+    /// <summary>What a peer, a file or an agent said, for a sentence: one line, no control characters, at most 300 characters.</summary>
+    public static string Plain(string message) =>
+        new string([.. message.Select(c => char.IsControl(c) ? ' ' : c).Take(300)]).Trim().TrimEnd('.');
+}

@@ -1,0 +1,170 @@
+using System.Diagnostics;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Jump;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Renci.SshNet;
+using Renci.SshNet.Common;
+
+namespace EtcdHa.Core.Transport.Ssh.SshNet;
+
+/// <summary>An open SSH.NET connection. What blocks runs on threads of its own: a hanging host holds none of the pool's.</summary>
+internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client, SshRoute? route, TimeProvider clock) : ISshTransport
+{
+    /// <summary>How much one stream of one command may hold, in bytes.</summary>
+    public const int MaximumOutput = 16 << 20;
+
+    /// <summary>How many commands run at once. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
+    public const int MaximumCommands = 8;
+
+    // sshd counts a session until it has seen the end of its process, a moment later than its answer is here.
+    private const int MaximumRefusalsAlone = 8;
+
+    // SSH.NET numbers its channels from 0 on.
+    private const uint FirstOwnChannel = 1u << 30;
+
+    // Together they keep a cancelled command under the 2 seconds that Ctrl+C may take.
+    private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMilliseconds(1200);
+    private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
+    private const int SignalTimeoutMilliseconds = 400;
+
+    private readonly SemaphoreSlim _channels = new(MaximumCommands);
+    private readonly CancellationTokenSource _closing = new();
+    private readonly CancellationTokenSource _crowded = new();
+    private Task? _disposed;
+    private int _opened;
+
+    public bool IsOpen => !_closing.IsCancellationRequested && client.IsConnected;
+    public bool CanConverse => !_crowded.IsCancellationRequested;
+
+    public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
+        => ConverseAsync(command, SshDialogue.Of(standardInput), cancellationToken);
+
+    public async Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(command);
+        using CancellationTokenRegistration makeRoom = _crowded.Token.Register(dialogue.End);
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
+        try
+        {
+            for (int refusals = 1, alone = 0; ; refusals++)
+            {
+                SshException refused;
+                await _channels.WaitAsync(stop.Token);
+                try
+                {
+                    return await ExecuteAsync(new SshNetExecution(new SshChannelGuard(client, command), dialogue), stop.Token);
+                }
+                catch (SshException e) when (client.IsConnected && e is not SshConnectionException)
+                {
+                    refused = e;
+                }
+                finally
+                {
+                    _channels.Release();
+                }
+
+                // What the host refused waits until another command has ended; when none runs there is nothing to wait for.
+                await _crowded.CancelAsync();
+                if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
+                {
+                    throw new EtcdSshException(refused, "SshChannelRefused", target.ToString()) { Subject = target.ToString() };
+                }
+
+                await Task.Delay(Math.Min(25 << Math.Min(refusals - 1, 5), 500), stop.Token);
+            }
+        }
+        catch (SshOutputLimitException)
+        {
+            throw new EtcdSshException("SshOutputTooLarge", target.ToString(), MaximumOutput >> 20) { Subject = target.ToString() };
+        }
+        catch (Exception e) when (e is not EtcdHaException and not OutOfMemoryException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw SshErrors.ConnectionLost(e, target);
+        }
+        finally
+        {
+            dialogue.End();
+        }
+    }
+
+    private async Task<SshExecResult> ExecuteAsync(SshNetExecution execution, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await execution.RunAsync(cancellationToken);
+        }
+        catch (Exception e) when (e is OperationCanceledException or SshOutputLimitException)
+        {
+            await AbandonAsync(execution);
+            throw;
+        }
+        finally
+        {
+            execution.DisposeInBackground();
+        }
+    }
+
+    public async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Session session = SshNetInternals.SessionOf(client) ?? throw SshErrors.ConnectionLost(null, target);
+            uint number = FirstOwnChannel + (uint)Interlocked.Increment(ref _opened);
+            return await SshDirectChannel.OpenAsync(session, number, host, port, cancellationToken);
+        }
+        catch (SshChannelRefusedException e)
+        {
+            throw SshErrors.NotConnected(e, host, port, target);
+        }
+        catch (Exception e) when (e is not EtcdHaException and not OperationCanceledException and not OutOfMemoryException)
+        {
+            throw SshErrors.ConnectionLost(e, target);
+        }
+    }
+
+    /// <summary>Closes the connection; commands that still run end with SshConnectionLost. Never throws, takes at most 2 seconds.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Task disposed = TearDown();
+        await disposed.WaitAsync(DisposeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Disposes what SSH.NET may fail to dispose.</summary>
+    internal static void DisposeQuietly(IDisposable disposable)
+    {
+        try
+        {
+            disposable.Dispose();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The peer may be gone: there is nobody left to tell.
+            Debug.WriteLine(e);
+        }
+    }
+
+    // The command is asked to end; when its channel does not close in time, the whole connection goes.
+    private async Task AbandonAsync(SshNetExecution execution)
+    {
+        Task ended = execution.TerminateAsync(SignalTimeoutMilliseconds);
+        await ended.WaitAsync(AbandonTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!ended.IsCompletedSuccessfully)
+        {
+            _ = TearDown();
+        }
+    }
+
+    private Task TearDown()
+    {
+        lock (_closing)
+        {
+            return _disposed ??= Blocking.Run(() =>
+            {
+                _closing.Cancel();
+                DisposeQuietly(client);
+                _ = route?.DisposeAsync().AsTask();
+            });
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace EtcdHa.Core.Transport.Ssh.Target;
+
+/// <summary>
+/// Tells whether a connection to one target serves another: the same account on the same host, reached, verified and logged in to the same
+/// way. How long things may take does not count. Lists are compared by content, secrets by reference: who holds another secret logs in
+/// anew.
+/// </summary>
+internal sealed class SshTargetComparer : IEqualityComparer<ResolvedSshTarget>
+{
+    public static readonly SshTargetComparer Instance = new();
+
+    private SshTargetComparer()
+    {
+    }
+
+    public bool Equals(ResolvedSshTarget? x, ResolvedSshTarget? y) =>
+        ReferenceEquals(x, y) || (x is not null && y is not null && Parts(x).SequenceEqual(Parts(y)));
+
+    public int GetHashCode([DisallowNull] ResolvedSshTarget obj) =>
+        HashCode.Combine(obj.UserName, obj.HostName.ToUpperInvariant(), obj.Port);
+
+    private static IEnumerable<object?> Parts(ResolvedSshTarget target) =>
+    [
+        target.UserName,
+        target.HostName.ToUpperInvariant(),
+        target.Port,
+        target.HostKeyPolicy,
+        target.HostKeyFingerprint,
+        target.HostKeyAlias,
+        string.Join('\0', target.IdentityFiles),
+        string.Join('\0', target.KnownHostsFiles),
+        string.Join('\0', target.RevokedHostKeysFiles),
+        string.Join('\0', target.CertificateFiles),
+        target.IdentitiesOnly,
+        target.IdentityAgent,
+        target.AllowWeakAlgorithms,
+        target.Password,
+        target.KeyPassphrase,
+        target.JumpHosts.Count,
+        .. target.JumpHosts.SelectMany(Parts),
+    ];
+}

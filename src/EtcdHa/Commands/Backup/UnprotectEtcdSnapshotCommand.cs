@@ -1,0 +1,41 @@
+using System.Security;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Paths;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Decrypts a snapshot that Protect-EtcdSnapshot encrypted.</summary>
+/// <remarks>
+/// <para>The snapshot lies beside the encrypted file, without .cms behind its name. It is checked: one that was changed or cut since is not
+/// kept.</para>
+/// </remarks>
+/// <example>
+/// <summary>Decrypt a backup</summary>
+/// <code>Unprotect-EtcdSnapshot ./backups/prod.db.cms -KeyPath ./safe.key</code>
+/// <para>Writes ./backups/prod.db.</para>
+/// </example>
+[Cmdlet(VerbsSecurity.Unprotect, "EtcdSnapshot", SupportsShouldProcess = true)]
+[OutputType(typeof(FileInfo))]
+public sealed class UnprotectEtcdSnapshotCommand : SnapshotFileCommand
+{
+    private string _key = "";
+
+    /// <summary>The private key of one of the certificates, PEM.</summary>
+    [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
+    public string KeyPath { get; set; } = "";
+
+    /// <summary>The passphrase of an encrypted key.</summary>
+    [Parameter]
+    public SecureString? Passphrase { get; set; }
+
+    private protected override string Activity => "Decrypt the snapshot";
+
+    private protected override void Begin() => _key = FilePaths.New(this, KeyPath);
+
+    private protected override string TargetOf(string path)
+        => path.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.OrdinalIgnoreCase)
+            ? path[..^EtcdBackup.EncryptedExtension.Length] : path + ".db";
+
+    private protected override Task WriteAsync(string path, string target, Action<long> progress, CancellationToken cancellationToken)
+        => EncryptedSnapshot.DecryptAsync(path, target, _key, Passphrase, progress, cancellationToken);
+}

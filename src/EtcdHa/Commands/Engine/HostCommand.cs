@@ -1,0 +1,110 @@
+using EtcdHa.Async;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+using EtcdHa.Errors;
+
+namespace EtcdHa.Commands;
+
+/// <summary>A cmdlet that works on every member's host over SSH, all hosts in parallel; a host that fails is an error of its own and the
+/// others go on.</summary>
+public abstract class HostCommand : SshCommand
+{
+    /// <summary>How many hosts are worked on at the same time.</summary>
+    [Parameter, ValidateRange(1, 1024)]
+    public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+
+    private protected abstract string Activity { get; }
+
+    private protected override string TargetOf(MemberWork work) => $"{work.Member.Name} ({Targets.Resolve(work.Member, work.Topology)})";
+
+    private protected sealed override async Task ProcessAsync(
+        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
+    {
+        ISshConnector connector = Connector(pipeline);
+        members = await CompleteAsync(members, pipeline, cancellationToken);
+        int succeeded = 0;
+        Dictionary<(EtcdTopology, string), Lazy<Task<ClusterWork?>>> guarded = members.GroupBy(w => (w.Topology, w.StagingPath))
+            .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => PassGuardAsync([.. group])));
+        await HostFanOut.RunAsync(
+            pipeline,
+            Activity,
+            members,
+            work => work.Member.Name,
+            ThrottleLimit,
+            async (work, output, token) =>
+            {
+                Prepare(work);
+                ResolvedSshTarget target = Targets.Resolve(work.Member, work.Topology);
+                foreach (string notice in target.Notices)
+                {
+                    output.Log.Verbose($"{work.Member}: {notice}");
+                }
+
+                output.Log.Verbose($"{work.Member}: {Reaching(target)}");
+                if (await guarded[(work.Topology, work.StagingPath)].Value is not { } cluster)
+                {
+                    return;
+                }
+
+                cluster.Hosts.ThrowIfUnusable(work.Member);
+                work = work with { Topology = cluster.Topology };
+                HostRun? run = Effect is null ? null : new HostRun(ThisRun.On(work.Topology), output.Log);
+                await using HostSession session = await HostSession.OpenAsync(
+                    connector, target, run, token, output.Log);
+                try
+                {
+                    await RunAsync(work, session, output, token);
+                }
+                catch
+                {
+                    run?.HasFailed = true;
+                    throw;
+                }
+
+                await session.EndEarlierRunAsync(token);
+                Interlocked.Increment(ref succeeded);
+            },
+            cancellationToken);
+        await FinishAsync(pipeline, cancellationToken);
+        if (Verdict(members.Count - succeeded) is { } verdict)
+        {
+            pipeline.WriteObject(verdict);
+        }
+
+        // The guard runs once for each cluster, when the first of its hosts is about to be connected to. Null: it has refused.
+        async Task<ClusterWork?> PassGuardAsync(MemberWork[] works)
+        {
+            await using var cluster = new ClusterWork(
+                works[0].Topology, [.. works.Select(w => w.Member)], works[0].StagingPath, ThrottleLimit, Activity, pipeline, connector,
+                Targets);
+            bool hasPassed = false;
+            await pipeline.AttemptAsync(cluster.Topology, async () =>
+            {
+                await GuardAsync(cluster, cancellationToken);
+                hasPassed = true;
+            });
+            return hasPassed ? cluster : null;
+        }
+    }
+
+    /// <summary>Makes the decisions that depend on all hosts, before any host is changed.</summary>
+    /// <returns>The members, with a topology that has these decisions.</returns>
+    private protected virtual Task<IReadOnlyList<MemberWork>> CompleteAsync(
+        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken) => Task.FromResult(members);
+
+    /// <summary>Refuses a host's work before it is connected to, off the pipeline thread.</summary>
+    private protected virtual void Prepare(MemberWork work)
+    {
+    }
+
+    /// <summary>Works on one host, off the pipeline thread.</summary>
+    private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
+
+    /// <summary>What is left to do when all hosts were worked on, off the pipeline thread.</summary>
+    private protected virtual Task FinishAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>What is written after all hosts are done, or null.</summary>
+    private protected virtual object? Verdict(int failedHosts) => null;
+}

@@ -1,0 +1,56 @@
+using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Makes the kubelet of every host a service manager for etcd: drop-in, KubeletConfiguration, restart, check.</summary>
+/// <remarks>
+/// <para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies
+/// outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; the kubelet field of the topology
+/// sets other paths, the cgroup driver, the container runtime and additional settings (see about_EtcdHa_Topology).</para>
+/// <para>The files are those of the documented page as it was for the kubelet that is found on the host: up to 1.26 a drop-in with flags
+/// only, since 1.27 a drop-in and a KubeletConfiguration. Container runtime and cgroup driver are found on the host, too: containerd,
+/// CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. A flag the kubelet no longer has, several runtimes, or a cgroup
+/// driver that is not the runtime's is an error before anything is touched. A KubeletConfiguration left from another generation stays and
+/// has no effect, as no drop-in names it.</para>
+/// <para>A drop-in or KubeletConfiguration with settings of somebody's own is replaced, too: a warning names what the kubelet will no
+/// longer be given, and the file stays beside the new one, its name followed by the first digits of its hash, which systemd does not
+/// read.</para>
+/// <para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. It is up
+/// when it listens on its healthz port and its journal tells that its start is through, or else when it has run for three quarters of a
+/// second. When it does not get so far, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a
+/// time, the next one when the cluster is healthy.</para>
+/// </remarks>
+/// <example>
+/// <summary>Configure all hosts</summary>
+/// <code>$topology | Install-EtcdKubeletService</code>
+/// <para>All hosts at once; one row a host.</para>
+/// </example>
+/// <example>
+/// <summary>Allow cgroup v1</summary>
+/// <code>New-EtcdTopology $members -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</code>
+/// <para>Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</para>
+/// </example>
+[Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true)]
+[OutputType(typeof(EtcdKubeletService))]
+public sealed class InstallEtcdKubeletServiceCommand : GovernedCommand
+{
+    /// <summary>Seconds the kubelet has to come up.</summary>
+    [Parameter, ValidateRange(1, 600)]
+    public int TimeoutSec { get; set; } = 30;
+
+    private protected override string Activity => "Configuring the kubelet";
+
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureKubelet, members);
+    private protected override string Effect => "Place the kubelet's drop-in and configuration, restart the kubelet when they changed";
+
+    private protected override async Task RunAsync(
+        MemberWork work, HostSession session, HostOutput output, IStepWatch watch, CancellationToken cancellationToken)
+    {
+        MemberSite site = work.Site(session);
+        var tools = new StepTools(output.Log, watch) { KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec) };
+        output.Write(await KubeletInstaller.InstallAsync(session, site, site.Kubelet, tools, cancellationToken));
+    }
+}

@@ -1,0 +1,176 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Staging;
+using EtcdHa.Errors;
+using EtcdHa.Paths;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Rebuilds a cluster that has lost its quorum, from a snapshot or from the data one member still has.</summary>
+/// <remarks>
+/// <para>The last way, as it loses what was written after the snapshot. It is refused while the cluster serves, while enough members have
+/// their data to serve again once started, and while a host that is not named with -LostMember cannot be reached: what is still alive must
+/// never meet what is restored. Get-EtcdRecoveryOption shows the ways, best first.</para>
+/// <para>The snapshot is proven before anything is touched. Every host gets its new data beside the old, made by etcd's own restore of the
+/// member's image; only when all have it, what is left of the old cluster is ended, the old data moved aside on every host, and all
+/// members are started together with a token of their own. At the end the cluster lists just them, all have the same data, no alarm is on,
+/// and each takes a write. The data of -FromMember is checked on this machine once its etcd has ended, and takes room in the staging folder
+/// meanwhile.</para>
+/// <para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only
+/// grow, also when a snapshot is restored a second time.</para>
+/// <para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane
+/// hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers
+/// that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</para>
+/// <para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</para>
+/// </remarks>
+/// <example>
+/// <summary>All hosts were lost and set up anew</summary>
+/// <code>$topology | Restore-EtcdCluster -Snapshot ./prod-2026-12-23.db -ClusterName prod</code>
+/// <para>Asks once more, and ends when all members serve what the snapshot has.</para>
+/// </example>
+/// <example>
+/// <summary>One of three members still has its data</summary>
+/// <code>$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod -LostMember infra2</code>
+/// <para>The host of infra2 is gone; Repair-EtcdMember brings its member back once there is another one.</para>
+/// </example>
+[Cmdlet(
+    VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
+    DefaultParameterSetName = OfSnapshot)]
+[OutputType(typeof(EtcdClusterRestore))]
+public sealed class RestoreEtcdClusterCommand : PlanCommand
+{
+    private const string OfSnapshot = "Snapshot";
+    private const string OfMember = "FromMember";
+
+    private string _snapshotPath = "";
+
+    /// <summary>The snapshot, a file on this machine.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), Alias("SnapshotPath"), ValidateNotNullOrEmpty]
+    public string Snapshot { get; set; } = "";
+
+    /// <summary>The member whose data is taken for all.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = OfMember), ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter))]
+    public string FromMember { get; set; } = "";
+
+    /// <summary>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by
+    /// commas.</summary>
+    [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
+    public string ClusterName { get; set; } = "";
+
+    /// <summary>Members whose hosts are gone for good. Less than half may be.</summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter))]
+    public string[] LostMember { get; set; } = [];
+
+    /// <summary>Takes also a file without its seal, such as a copied member/snap/db, and one of members at other addresses, with their
+    /// staging folder.</summary>
+    [Parameter(ParameterSetName = OfSnapshot)]
+    public SwitchParameter AllowUnproven { get; set; }
+
+    /// <summary>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</summary>
+    [Parameter]
+    public SwitchParameter AllowOldRevision { get; set; }
+
+    /// <summary>Seconds the restored cluster has to become healthy, and each API server has to restart.</summary>
+    [Parameter, ValidateRange(1, 86400)]
+    public int HealthTimeoutSec { get; set; } = 120;
+
+    private protected override string Activity => "Restoring the cluster";
+
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
+
+    // The new cluster has a token of its own, whatever topology and staging folder say by now.
+    private protected override StagingUse Staging => StagingUse.None;
+
+    private protected override void Collect()
+        => _snapshotPath = Snapshot.Length > 0 ? FilePaths.Existing(this, Snapshot, literal: true)[0] : "";
+
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        EtcdTopology topology = cluster.Topology;
+        if (ClusterName != topology.ToString())
+        {
+            throw new EtcdClusterException("ClusterNameWrong", ClusterName, topology) { Subject = topology };
+        }
+
+        // API servers trust the CA that is there: another, made now, would leave them out.
+        new StagingFolder(cluster.StagingPath).Authority.Read(DateTimeOffset.UtcNow);
+        await using FileStream? file = _snapshotPath.Length > 0 ? File.OpenRead(_snapshotPath) : null;
+        RestoreSource source = file is null ? OfSurvivor(topology) : RestoreSource.Of(file, topology, AllowUnproven, cancellationToken);
+        if (!AllowUnproven)
+        {
+            StagedTopology.RefuseForeign(topology, cluster.StagingPath);
+        }
+
+        await using ClusterHealth health = cluster.Health();
+        HostRun hostRun = cluster.RunOf(ThisRun.On(topology));
+        using var journal = new RunJournal(hostRun, TimeProvider.System);
+        TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
+        var settings = new RunSettings
+        {
+            ThrottleLimit = ThrottleLimit,
+            HealthTimeout = time,
+            Governor = new GovernorSettings { Health = time },
+        };
+        PlanRequest request = cluster.Request(Settings) with
+        {
+            Topology = RecordedSettings.Apply(
+                StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)), cluster.StagingPath),
+        };
+        await using RestoreApiServers apiServers = cluster.RestoreApiServers(request.Topology, hostRun, time);
+        var restore = new ClusterRestore(
+            request, source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
+            TimeProvider.System)
+        {
+            Staged = wanted => cluster.FollowFile(wanted, wanted.Members[0]),
+            Verified = apiServers.RestartAsync,
+        };
+        string effect = await restore.LookAsync(cancellationToken);
+        await apiServers.InspectAsync(cancellationToken);
+        if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect + apiServers.Effect))
+        {
+            return;
+        }
+
+        try
+        {
+            if (await restore.RunAsync(AllowOldRevision, cancellationToken) is not { } restored)
+            {
+                hostRun.HasFailed = true;
+                return;
+            }
+
+            cluster.Pipeline.WriteObject(restored);
+        }
+        catch (EtcdClusterException e) when (e.ErrorId == "RestoreAlreadyFinished")
+        {
+            Report(cluster, apiServers);
+            throw;
+        }
+
+        Report(cluster, apiServers);
+    }
+
+    private static void Report(ClusterWork cluster, RestoreApiServers apiServers)
+    {
+        cluster.Pipeline.WriteWarning(apiServers.Advice);
+        if (apiServers.Failure is { } failure)
+        {
+            cluster.Pipeline.WriteError(ErrorRecords.From(failure, cluster.Topology));
+        }
+    }
+
+    private RestoreSource OfSurvivor(EtcdTopology topology)
+    {
+        EtcdMember member = topology.Members.FirstOrDefault(m => m.Name == FromMember)
+            ?? throw new EtcdTopologyException("MemberNotFound", FromMember, string.Join(", ", topology.Members));
+        return new(member.Name) { Survivor = member };
+    }
+}

@@ -1,0 +1,85 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Upgrade;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Gives a running cluster another version of etcd, member by member, while it goes on serving.</summary>
+/// <remarks>
+/// <para>First the gates of Test-EtcdUpdate: with an error there nothing is touched. Then every host pulls the images, and a snapshot goes
+/// into the staging folder and is verified; it holds every secret of the cluster. Members follow one after the other, the leader last,
+/// after it has handed over; the next one when the cluster has been healthy again for 5 s.</para>
+/// <para>A member whose new etcd does not come back gets its old manifest again, never old data, and the update pauses: no other member is
+/// touched. The same command goes on there, and Undo-EtcdUpdate goes back.</para>
+/// <para>etcd takes one minor at a time, and some only from a certain patch on. A longer way is gone version by version, each begun when
+/// all members have the one before. Arguments that have another name in the new etcd are renamed. Nothing else on the hosts changes: where
+/// more than etcd differs from the topology and the parameters, it is refused.</para>
+/// <para>On the way from etcd 3.5 to 3.6 each member's data is looked through, while it is stopped, for what clients of etcd 2 left: etcd
+/// 3.6 would not start with it. Between etcd 3.4 and 3.5 no users may have to log in.</para>
+/// <para>With -Downgrade the version may be of the minor before, from etcd 3.6 on: after the snapshot etcd makes its data fit for it, and
+/// then members follow one after the other. Until the last one has it, Undo-EtcdUpdate takes that back.</para>
+/// <para>With -HoldLast one member keeps its version. As long as it does, Undo-EtcdUpdate can go back. The topology's file and the staging
+/// folder follow; the result is the record of each run, with the new topology.</para>
+/// </remarks>
+/// <example>
+/// <summary>A new patch</summary>
+/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology | Select-Object -Last 1</code>
+/// <para>Asks once, and ends when all members run it. What follows must know the new version: so the new topology is kept.</para>
+/// </example>
+/// <example>
+/// <summary>A new minor, with time to think it over</summary>
+/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology | Select-Object -Last 1</code>
+/// <para>One member stays old. Run it again without -HoldLast to end the update, or Undo-EtcdUpdate to go back.</para>
+/// </example>
+/// <example>
+/// <summary>Back to the minor before</summary>
+/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade).Topology | Select-Object -Last 1</code>
+/// <para>All members run etcd 3.6, and get 3.5 with the data they have.</para>
+/// </example>
+/// <example>
+/// <summary>Before a cluster gets another Kubernetes version</summary>
+/// <code>$topology | Update-EtcdCluster -KubernetesVersion v1.36.3 -WhatIf</code>
+/// <para>Tells the way to the etcd and the manifest that kubeadm has for it, and changes nothing.</para>
+/// </example>
+[Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
+    DefaultParameterSetName = OfKubernetes)]
+[OutputType(typeof(EtcdRun))]
+public sealed class UpdateEtcdClusterCommand : UpdateCommand
+{
+    private const string OfKubernetes = "KubernetesVersion";
+    private const string OfEtcd = "EtcdVersion";
+
+    /// <summary>The version of etcd, such as 3.5.30; or the whole image tag, such as 3.5.30-0, taken literally.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(TestEtcdUpdateCommand.VersionPattern)]
+    [ArgumentCompleter(typeof(ImageTagCompleter))]
+    public string? EtcdVersion { get; set; }
+
+    /// <summary>The Kubernetes version whose etcd and manifest the members are to have. With -EtcdVersion only the manifest follows
+    /// it.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
+    public string? KubernetesVersion { get; set; }
+
+    /// <summary>Lets the version be of the minor before: etcd 3.6 and newer make their data fit for it first.</summary>
+    [Parameter]
+    public SwitchParameter Downgrade { get; set; }
+
+    /// <summary>Leaves the last member as it is, until the next call.</summary>
+    [Parameter]
+    public SwitchParameter HoldLast { get; set; }
+
+    private protected override string Activity => "Updating etcd";
+
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Upgrade, members);
+
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        cluster.RequireWhole("Update-EtcdCluster");
+        await using ClusterHealth health = cluster.Health();
+        EtcdTopology wanted = UpdateWay.Wanted(cluster.Topology, EtcdVersion, KubernetesVersion);
+        ClusterView view = await LookAsync(cluster, health, cancellationToken);
+        await UpdateAsync(cluster, health, view, wanted, HoldLast, Downgrade, cancellationToken);
+    }
+}

@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using EtcdHa.Core.Cluster.Etcd;
+
+namespace EtcdHa.Core.Tests.Cluster.Etcd;
+
+public sealed class EtcdClientCredentialsTests : IDisposable
+{
+    private readonly TestCa _ca = new();
+
+    public void Dispose() => _ca.Dispose();
+
+    [Fact]
+    public void Text_that_is_no_pem_is_refused_by_what_it_should_have_been()
+    {
+        (string certificate, string key) = _ca.Issue("client");
+        (_, string otherKey) = _ca.Issue("client");
+
+        Assert.Equal("EtcdTrustInvalid", Refused("no PEM", certificate, key));
+        Assert.Equal("EtcdTrustInvalid", Refused(certificate, certificate, key));
+        Assert.Equal("EtcdClientCertificateInvalid", Refused(_ca.Pem, key, key));
+        Assert.Equal("EtcdClientKeyInvalid", Refused(_ca.Pem, certificate, certificate));
+        Assert.Equal("EtcdClientKeyInvalid", Refused(_ca.Pem, certificate, otherKey));
+    }
+
+    [Fact]
+    public void Every_form_of_key_that_openssl_and_kubeadm_write_is_read()
+    {
+        (string certificate, string sec1) = _ca.Issue("client");
+        using var key = ECDsa.Create();
+        key.ImportFromPem(sec1);
+
+        using var fromSec1 = new EtcdClientCredentials(_ca.Pem, certificate, sec1);
+        using var fromPkcs8 = new EtcdClientCredentials(_ca.Pem, certificate, key.ExportPkcs8PrivateKeyPem());
+
+        Assert.True(fromSec1.Certificate.HasPrivateKey);
+        Assert.True(fromPkcs8.Certificate.HasPrivateKey);
+    }
+
+    // Go accepts any certificate of its pool as the end of a chain, and so does etcd.
+    [Fact]
+    public void B01_A_CA_that_another_one_signed_is_trusted_by_itself()
+    {
+        using var intermediate = new TestCa(_ca);
+        using var namesake = new TestCa(_ca);
+        using EtcdClientCredentials trusting = intermediate.Client();
+
+        Assert.Null(FaultOfServer(intermediate, trusting));
+        Assert.Null(CertificateFault.OfClient(trusting, DateTimeOffset.UtcNow));
+        Assert.StartsWith("server certificate is not signed by the etcd CA", FaultOfServer(namesake, trusting), StringComparison.Ordinal);
+        Assert.StartsWith("server certificate is not signed by the etcd CA", FaultOfServer(_ca, trusting), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void B01_What_stands_above_a_trusted_CA_does_not_matter()
+    {
+        using var root = new TestCa(pathLength: 0);
+        using var intermediate = new TestCa(root);
+        (string certificate, string key) = intermediate.Issue("client");
+        using var trusting = new EtcdClientCredentials($"{intermediate.Pem}\n{root.Pem}", certificate, key);
+
+        Assert.Null(FaultOfServer(intermediate, trusting));
+        Assert.Null(CertificateFault.OfClient(trusting, DateTimeOffset.UtcNow));
+    }
+
+    private static string? FaultOfServer(TestCa issuer, EtcdClientCredentials trusting)
+    {
+        using X509Certificate2 server = X509Certificate2.CreateFromPem(issuer.Issue("infra0", ["10.0.0.6"]).Certificate);
+        using var chain = new X509Chain { ChainPolicy = CertificateFault.Policy(trusting.Trust, CertificateFault.ServerAuthentication) };
+        chain.Build(server);
+        return CertificateFault.OfServer(server, chain, "10.0.0.6", DateTimeOffset.UtcNow);
+    }
+
+    [Fact]
+    public void No_part_of_a_key_is_in_an_error()
+    {
+        (string certificate, _) = _ca.Issue("client");
+        (_, string otherKey) = _ca.Issue("client");
+
+        EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(
+            () => new EtcdClientCredentials(_ca.Pem, certificate, otherKey));
+
+        Assert.DoesNotContain(otherKey.Split('\n')[1], error.ToString(), StringComparison.Ordinal);
+    }
+
+    private static string Refused(string ca, string certificate, string key) =>
+        Assert.Throws<EtcdCertificateException>(() => new EtcdClientCredentials(ca, certificate, key)).ErrorId;
+}

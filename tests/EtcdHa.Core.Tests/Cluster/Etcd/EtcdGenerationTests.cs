@@ -1,0 +1,166 @@
+using EtcdHa.Core.Cluster.Etcd;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace EtcdHa.Core.Tests.Cluster.Etcd;
+
+/// <summary>Servers of every etcd 3 answer with what they have, and nothing else is expected of them.</summary>
+[Integration]
+public sealed class EtcdGenerationTests : IDisposable
+{
+    private static readonly ResponseHeader Header = new() { ClusterId = 0xb820765565247b8f, MemberId = 0xf4b8d9506752fd3, RaftTerm = 2 };
+
+    private readonly TestCa _ca = new();
+    private readonly EtcdClientCredentials _credentials;
+
+    public EtcdGenerationTests() => _credentials = _ca.Client();
+
+    public void Dispose()
+    {
+        _credentials.Dispose();
+        _ca.Dispose();
+    }
+
+    [Fact]
+    public async Task Etcd_3_3_tells_neither_applied_index_nor_size_in_use()
+    {
+        EtcdEndpointHealth row = await CheckAsync(new()
+        {
+            [ScriptedEtcd.Range] = new RangeResponse { Header = Header },
+            [ScriptedEtcd.Alarm] = new AlarmResponse { Header = Header },
+            [ScriptedEtcd.Status] = new StatusResponse { Header = Header, Version = "3.3.27", DbSize = 20480, Leader = Header.MemberId, RaftIndex = 8, RaftTerm = 2 },
+        });
+
+        Assert.True(row.Healthy, row.Error);
+        Assert.Equal(("3.3.27", 20480L, 8UL, true, false), (row.Version, row.DbSize, row.RaftIndex, row.IsLeader, row.IsLearner));
+        Assert.Equal((null, null, null, null), (row.RaftAppliedIndex, row.DbSizeInUse, row.DbSizeQuota, row.StorageVersion));
+        Assert.Equal(("f4b8d9506752fd3", "b820765565247b8f"), (row.MemberId, row.ClusterId));
+    }
+
+    [Fact]
+    public async Task Etcd_3_6_tells_quota_storage_version_and_size_in_use()
+    {
+        var status = new StatusResponse { Header = Header, Version = "3.6.5", DbSize = 20480, DbSizeInUse = 16384, RaftAppliedIndex = 7, IsLearner = true, Leader = 1 };
+
+        EtcdEndpointHealth row = await CheckAsync(new()
+        {
+            [ScriptedEtcd.Range] = new RangeResponse { Header = Header },
+            [ScriptedEtcd.Alarm] = new AlarmResponse { Header = Header },
+            [ScriptedEtcd.Status] = status.ToByteArray().Concat(Newer("3.6.0", 2147483648)).ToArray(),
+        });
+
+        Assert.True(row.Healthy, row.Error);
+        Assert.Equal(("3.6.0", 2147483648L, 16384L, 7UL, true), (row.StorageVersion, row.DbSizeQuota, row.DbSizeInUse, row.RaftAppliedIndex, row.IsLearner));
+        Assert.Equal((false, "1", "3.5.0"), (row.IsLeader, row.LeaderId, row.DowngradeTarget));
+    }
+
+    // What etcd answers to nobody's name, before it looks at any right; AuthStatus is not there in etcd 3.4.
+    [Theory]
+    [InlineData(StatusCode.FailedPrecondition, false)]
+    [InlineData(StatusCode.InvalidArgument, true)]
+    public async Task Whether_users_must_log_in_is_told_by_every_etcd(StatusCode answer, bool isOn)
+    {
+        await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object> { [ScriptedEtcd.Authenticate] = answer });
+        Assert.Equal(isOn, await new EtcdHealthClient().CallAsync(etcd.Endpoint, _credentials, VersionChange.IsAuthenticationOn));
+    }
+
+    [Fact]
+    public async Task An_etcd_that_does_not_tell_whether_users_must_log_in_is_not_taken_for_one_without()
+    {
+        await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>());
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => new EtcdHealthClient().CallAsync(etcd.Endpoint, _credentials, VersionChange.IsAuthenticationOn));
+        Assert.Equal("EtcdAuthenticationUnknown", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task What_a_server_does_not_offer_is_no_error()
+    {
+        EtcdEndpointHealth row = await CheckAsync(new() { [ScriptedEtcd.Range] = new RangeResponse { Header = Header } });
+
+        Assert.True(row.Healthy, row.Error);
+        Assert.Equal(("", null, 0), (row.Error, row.Version, row.Alarms.Count));
+    }
+
+    [Fact]
+    public async Task An_alarm_list_that_fails_is_not_one_that_is_not_offered()
+    {
+        EtcdEndpointHealth row = await CheckAsync(new()
+        {
+            [ScriptedEtcd.Range] = new RangeResponse { Header = Header },
+            [ScriptedEtcd.Alarm] = StatusCode.Internal,
+        });
+
+        Assert.Equal((false, "Unable to fetch the alarm list"), (row.Healthy, row.Error));
+    }
+
+    [Fact]
+    public async Task A_status_without_a_header_has_no_ids()
+    {
+        EtcdEndpointHealth row = await CheckAsync(new()
+        {
+            [ScriptedEtcd.Range] = new RangeResponse(),
+            [ScriptedEtcd.Status] = new StatusResponse { Version = "3.5.30" },
+        });
+
+        Assert.True(row.Healthy, row.Error);
+        Assert.Equal(("3.5.30", null, null, false, null), (row.Version, row.MemberId, row.ClusterId, row.IsLeader, row.LeaderId));
+    }
+
+    [Fact]
+    public async Task What_a_member_says_is_no_order_to_a_terminal_and_its_sizes_are_sizes()
+    {
+        EtcdEndpointHealth row = await CheckAsync(new()
+        {
+            [ScriptedEtcd.Range] = new RangeResponse { Header = Header },
+            [ScriptedEtcd.Status] = new StatusResponse { Header = Header, Version = "3.5\u001b[2J\n.30", DbSize = -1, DbSizeInUse = -1 }
+                .ToByteArray().Concat(Newer("3.6\u0007", -1)).ToArray(),
+        });
+
+        Assert.Equal(("3.5[2J.30", "3.6", null, null, null), (row.Version, row.StorageVersion, row.DbSize, row.DbSizeInUse, row.DbSizeQuota));
+    }
+
+    [Fact]
+    public async Task A_server_without_the_key_value_service_is_not_healthy()
+    {
+        EtcdEndpointHealth row = await CheckAsync(new() { [ScriptedEtcd.Status] = new StatusResponse { Header = Header, Version = "3.5.30" } });
+
+        Assert.Equal((false, "unknown method", "3.5.30"), (row.Healthy, row.Error, row.Version));
+    }
+
+    [Fact]
+    public async Task Learners_are_told_where_there_are_some()
+    {
+        await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>
+        {
+            [ScriptedEtcd.MemberList] = new MemberListResponse { Members = { new Member { ID = 1, Name = "a\u001b" }, new Member { ID = 2, IsLearner = true } } },
+        });
+
+        IReadOnlyList<EtcdClusterMember> members = await new EtcdHealthClient().ListMembersAsync(etcd.Endpoint, _credentials, TimeSpan.FromSeconds(20));
+
+        Assert.Equal([("1", "a", false), ("2", "", true)], members.Select(m => (m.Id, m.Name, m.IsLearner)));
+    }
+
+    /// <summary>Fields 11, 12 and 13 of rpc.proto, which the generated message does not know: storageVersion, dbSizeQuota,
+    /// downgradeInfo.</summary>
+    internal static byte[] Newer(string storageVersion, long quota, bool isDowngrade = true)
+    {
+        using var bytes = new MemoryStream();
+        using var output = new CodedOutputStream(bytes);
+        output.WriteTag(11, WireFormat.WireType.LengthDelimited);
+        output.WriteString(storageVersion);
+        output.WriteTag(12, WireFormat.WireType.Varint);
+        output.WriteInt64(quota);
+        output.WriteTag(13, WireFormat.WireType.LengthDelimited);
+        output.WriteBytes(isDowngrade ? ByteString.CopyFrom([8, 1, 18, 5, .. "3.5.0"u8]) : ByteString.Empty);
+        output.Flush();
+        return bytes.ToArray();
+    }
+
+    private async Task<EtcdEndpointHealth> CheckAsync(Dictionary<string, object> answers)
+    {
+        await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, answers);
+        return await new EtcdHealthClient().CheckAsync(etcd.Endpoint, _credentials, TimeSpan.FromSeconds(20));
+    }
+}

@@ -1,0 +1,79 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Transport.Ssh;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Cluster.Etcd;
+
+/// <summary>Runs alone: other tests of this process open ports.</summary>
+[Integration]
+[CollectionDefinition(nameof(HealthThroughSshTests), DisableParallelization = true)]
+[Collection(nameof(HealthThroughSshTests))]
+public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<SshdFixture>, IDisposable
+{
+    private readonly TestCa _ca = new();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _ca.Dispose();
+
+    [Fact]
+    public async Task While_a_question_runs_no_port_listens_on_the_workstation_for_it()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
+        TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var member = TestListener.Start(async (stream, stop) =>
+        {
+            await stream.ReadExactlyAsync(new byte[1], stop);
+            asked.TrySetResult();
+            await stream.CopyToAsync(Stream.Null, stop);
+        });
+        await using ISshTransport transport = await new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
+        using var cancel = new CancellationTokenSource();
+        string[] before = Listening();
+
+        Task<EtcdEndpointHealth> question = AskAsync(transport, member.Address.Port, cancel.Token);
+        await asked.Task.WaitAsync(TimeSpan.FromSeconds(60), Token);
+        string[] during = Listening();
+        await cancel.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => question);
+        Assert.NotEmpty(before);
+        Assert.Equal(before, during);
+    }
+
+    [Fact]
+    public async Task Where_nobody_listens_the_host_says_so()
+    {
+        await using ISshTransport transport = await new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
+
+        EtcdEndpointHealth row = await AskAsync(transport, 1, Token);
+
+        Assert.Equal($"127.0.0.1:1 cannot be reached from {fixture.Sshd.Target()}: Connection refused.", row.Error);
+    }
+
+    private async Task<EtcdEndpointHealth> AskAsync(ISshTransport transport, int port, CancellationToken cancellationToken)
+    {
+        using EtcdClientCredentials credentials = _ca.Client();
+        HealthProbe probe = new(
+            new EtcdHealthClient(),
+            new FakeSshConnector(_ => transport),
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)));
+        EtcdTopology topology = Make.Topology();
+        var listed = new EtcdClusterMember("9", "infra9", [], [$"https://127.0.0.1:{port}"], IsLearner: false);
+        return await probe.CheckAsync(
+            topology with { Members = [topology.Members[0]] }, listed, new(credentials, TimeSpan.FromSeconds(60)), cancellationToken);
+    }
+
+    // This process' sockets in state LISTEN, by their address.
+    private static string[] Listening()
+    {
+        HashSet<string?> own = [.. Directory.GetFiles("/proc/self/fd").Select(path => new FileInfo(path).LinkTarget)];
+        return [.. File.ReadLines("/proc/self/net/tcp").Concat(File.ReadLines("/proc/self/net/tcp6"))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(fields => fields[3] == "0A" && own.Contains($"socket:[{fields[9]}]")).Select(fields => fields[1]).Order()];
+    }
+}

@@ -1,0 +1,298 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.EtcdMemberService;
+using static EtcdHa.EtcdQuorumReason;
+using static EtcdHa.EtcdQuorumStep;
+using static EtcdHa.EtcdQuorumVerdict;
+
+namespace EtcdHa.Core.Tests.Cluster.Quorum;
+
+/// <summary>The arithmetic, in a table: whoever wants to disturb has to prove that enough others serve.</summary>
+public sealed partial class QuorumRuleTests
+{
+    private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataDirectoryJudgement(EtcdDataOwner.ThisMember, ""));
+
+    // S serves, N does not, ? could not be asked; the step is about the first ones.
+    public static TheoryData<string, EtcdQuorumStep, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
+    {
+        { "SSS", Restart, 1, Go, OthersServe, 2, 2 },
+        { "SSS", Stop, 1, Go, OthersServe, 2, 2 },
+        { "SSS", Stop, 2, No, TooFewOthers, 1, 2 },
+        { "SSSSS", Stop, 2, Go, OthersServe, 3, 3 },
+        { "SSSSS", Stop, 3, No, TooFewOthers, 2, 3 },
+
+        // One is down: the others are needed; the one that is down is not.
+        { "SSN", Restart, 1, Wait, TooFewOthers, 1, 2 },
+        { "NSS", Restart, 1, Go, OthersServe, 2, 2 },
+        { "NSS", Stop, 1, Go, OthersServe, 2, 2 },
+        { "SSSSN", Restart, 1, Go, OthersServe, 3, 3 },
+        { "SSSNN", Restart, 1, Wait, TooFewOthers, 2, 3 },
+
+        // What could not be asked does not count for those that stay, and is no proof of a loss.
+        { "SS?", Restart, 1, Wait, StateUnknown, 1, 2 },
+        { "?SS", Stop, 1, Go, OthersServe, 2, 2 },
+        { "???", Stop, 1, Wait, MembersUnknown, 0, 2 },
+        { "N??", Stop, 1, Wait, MembersUnknown, 0, 2 },
+
+        // Surely lost: nothing is taken away any more.
+        { "NN?", Restart, 1, Go, QuorumIsLost, 0, 2 },
+        { "NNN", Restart, 1, Go, QuorumIsLost, 0, 2 },
+
+        // One and two members cannot lose any.
+        { "S", Restart, 1, No, TooFewOthers, 0, 1 },
+        { "SS", Restart, 1, No, TooFewOthers, 1, 2 },
+
+        // For what can wait all others must serve.
+        { "SSS", Defragment, 1, Go, OthersServe, 2, 2 },
+        { "SSSSN", Defragment, 1, Wait, TooFewOthers, 3, 4 },
+        { "SS", Defragment, 1, No, TooFewOthers, 1, 2 },
+        { "NNN", Defragment, 1, Wait, TooFewOthers, 0, 2 },
+
+        // Membership changes count in the size they lead to.
+        { "SSS", Add, 0, Go, OthersServe, 3, 3 },
+        { "SSN", Add, 0, Wait, TooFewOthers, 2, 3 },
+        { "S", Add, 0, Go, OthersServe, 1, 1 },
+        { "SS", Add, 0, Go, OthersServe, 2, 2 },
+        { "NSS", Remove, 1, Go, OthersServe, 2, 2 },
+        { "SSN", Remove, 1, Wait, TooFewOthers, 1, 2 },
+        { "SSS", Remove, 1, Go, OthersServe, 2, 2 },
+    };
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public void A_step_is_allowed_where_enough_others_surely_serve(
+        string members, EtcdQuorumStep step, int touched, EtcdQuorumVerdict verdict, EtcdQuorumReason reason, int staying, int quorum)
+    {
+        ClusterView view = View(members);
+
+        EtcdQuorumDecision decision = QuorumRule.Decide(new Disturbance(step, [.. view.Quorum.Topology.Members.Take(touched)]), view);
+
+        Assert.Equal((verdict, reason, staying, quorum), (decision.Verdict, decision.Reason, decision.Staying, decision.Quorum));
+        Assert.NotEmpty(decision.Text);
+        Assert.Equal(verdict == Go, decision.Remedy.Length == 0);
+    }
+
+    [Fact]
+    public void Fault47_Beside_a_dead_member_none_is_added_before_that_one_is_removed()
+    {
+        EtcdQuorumDecision add = Decide(View("NSS"), Add);
+
+        Assert.Equal((Wait, "2 of 4 serve with one member more, quorum 3: infra0: down"), (add.Verdict, add.Text));
+        Assert.Equal("Bring up infra0 first, or take it out (Remove-EtcdMember) or replace it (Repair-EtcdMember).", add.Remedy);
+        Assert.Equal(Go, Decide(View("NSS"), Remove).Verdict);
+    }
+
+    [Fact]
+    public void Fault48_A_healthy_member_is_not_removed_beside_a_dead_one()
+        => Assert.Equal("Wait: 1 of 2 serve once infra0 is removed, quorum 2: infra2: down", Decide(View("SSN"), Remove).ToString());
+
+    [Fact]
+    public void Members_that_the_topology_does_not_have_count()
+    {
+        // Five vote, two of which the topology does not know and which are down: the three of it are all that keeps the quorum.
+        ClusterView view = View("SSSNN", inTopology: 3);
+
+        Assert.Equal((Wait, 3), (Decide(view, Restart).Verdict, Decide(view, Restart).Quorum));
+    }
+
+    [Fact]
+    public void Fault45_Nothing_is_disturbed_before_the_cluster_has_been_steady_and_a_loss_must_last_to_count()
+    {
+        Assert.Equal((Wait, NotSteady), Verdict(View("SSS") with { SteadyFor = TimeSpan.FromSeconds(4) }));
+        Assert.Equal((Wait, NoSteadyLeader), Verdict(View("SSS") with { Leader = null }));
+        Assert.Equal((Wait, NotSteady), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(29) }));
+        Assert.Equal((Go, QuorumIsLost), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(30) }));
+
+        // Where no etcd runs on two of three hosts, it is no election.
+        HostEtcd off = Fit with { Manifest = null };
+        ClusterView gone = View("NNN") with { Hosts = new Dictionary<string, HostEtcd> { ["infra1"] = off, ["infra2"] = off }, LostFor = TimeSpan.FromSeconds(4) };
+        Assert.Equal((Wait, NotSteady), Verdict(gone));
+        Assert.Equal((Go, QuorumIsLost), Verdict(gone with { LostFor = TimeSpan.FromSeconds(5) }));
+    }
+
+    [Fact]
+    public void A_learner_and_what_is_no_member_may_be_disturbed_and_corrupt_data_keeps_all_as_it_is()
+    {
+        ClusterView view = View("SSS");
+        EtcdQuorumMember[] members = [.. view.Quorum.Members];
+        ClusterView learner = view with { Quorum = view.Quorum with { Members = [members[0] with { IsLearner = true }, .. members[1..]] } };
+        ClusterView removed = view with { Quorum = view.Quorum with { Members = members[1..] } };
+
+        Assert.Equal((Go, DoesNotVote), Verdict(learner));
+        Assert.Equal((Go, DoesNotVote), Verdict(removed));
+        Assert.Equal((No, DataCorrupt), Verdict(view with { IsCorrupt = true }));
+
+        // One that does not run is started: that takes nothing away.
+        Assert.Equal((Go, OthersServe), Verdict(View("NSS") with { IsCorrupt = true }));
+
+        // One that serves is removed only once its data is known to be odd.
+        Assert.Equal(DataCorrupt, Decide(view with { IsCorrupt = true }, Remove).Reason);
+        Assert.Equal(OthersServe, Decide(View("NSS") with { IsCorrupt = true }, Remove).Reason);
+    }
+
+    [Fact]
+    public void Without_a_kubelet_and_with_two_etcds_on_its_host_a_member_is_left_alone()
+    {
+        ClusterView view = View("SSS");
+        EtcdProcess etcd = EtcdProcess.Read(new("infra0", "etcd|10|100||yes|94B|etcd\u001f--name\u001finfra0\u001e\u001e\n"))[0];
+
+        Assert.Equal((Wait, KubeletDown), Verdict(On(view, Fit with { IsKubeletRunning = false })));
+        Assert.Equal((Wait, SeveralEtcds), Verdict(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] })));
+        Assert.Contains("infra0 (process 10,", Decide(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] }), Restart).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void How_long_it_has_been_so_is_counted_while_the_same_members_serve_under_the_same_leader()
+    {
+        ClusterView first = View("SSS") with { SteadyFor = TimeSpan.Zero, LostFor = TimeSpan.Zero };
+        var second = TimeSpan.FromSeconds(1);
+
+        Assert.Equal(second, first.After(first, second).SteadyFor);
+        Assert.Equal(TimeSpan.Zero, first.After(first with { Leader = ("1", 6) }, second).SteadyFor);
+        Assert.Equal(TimeSpan.Zero, first.After(View("SSN"), second).SteadyFor);
+        Assert.Equal(TimeSpan.FromSeconds(2), (View("NNN") with { LostFor = default }).After(View("NNN") with { LostFor = second }, second).LostFor);
+    }
+
+    [Theory]
+    [InlineData("3.6.8 3.6.8 3.6.8", null, "3.7.0", "3.6.11, then 3.7.0")]
+    [InlineData("3.6.8 3.6.14 3.6.14", null, "3.7.0", "3.6.11, then 3.7.0")]
+    [InlineData("3.6.11 3.7.0 3.7.0", null, "3.7.0", null)]
+    [InlineData("3.5.24 3.5.24 3.5.24", null, "3.7.0", "3.5.32, then 3.6.11, then 3.7.0")]
+    [InlineData("3.4.23 3.4.23 3.4.23", null, "3.5.30", null)]
+    [InlineData("3.4.23 3.4.23 3.4.23", null, "3.8.0", "3.5.32, then 3.6.11, then 3.7.0, then 3.8.0")]
+    [InlineData("3.5.30 3.5.30 3.5.30", null, "3.5.16", null)]
+
+    // A restart with another argument, in a cluster that somebody else brought so far.
+    [InlineData("3.7.0 3.6.8 3.6.8", null, "3.7.0", null)]
+
+    // The way back, while a member is still old, and once a downgrade is enabled.
+    [InlineData("3.7.0 3.7.0 3.6.11", null, "3.6.11", null)]
+    [InlineData("3.7.0 3.7.0 3.7.0", "3.7.0", "3.6.14", "the minor before")]
+    [InlineData("3.7.0 3.7.0 3.7.0", "3.6.0", "3.6.14", null)]
+
+    // While a member's version is not known, etcd keeps to what it was.
+    [InlineData("? 3.5.30 3.5.30", null, "3.4.23", null)]
+    [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "the minor before")]
+    public void An_etcd_is_followed_only_by_one_that_may_follow_it(string running, string? storage, string wanted, string? told)
+    {
+        ClusterView view = View("SSS");
+        EtcdEndpointHealth[] health =
+            [.. running.Split(' ').Select(v => new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = default, Version = v == "?" ? null : v, StorageVersion = storage })];
+        view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Zip(health, (m, h) => m with { Health = h })] } };
+        EtcdTopology topology = view.Quorum.Topology with { ImageTag = wanted + "-0" };
+
+        EtcdHostException? refusal = RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), Fit, view);
+
+        Assert.Equal(told is null, refusal is null);
+        Assert.Contains(told ?? "", refusal?.RecommendedAction ?? "", StringComparison.Ordinal);
+
+        // A member may always come back with the image it has.
+        HostEtcd same = Fit with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
+        Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology with { ExtraArgs = [new("snapshot-count", "9")] }, topology.Members[0]), same, view));
+    }
+
+    [Theory]
+    [InlineData("--data-dir=/var/lib/etcd", "--data-dir=/var/lib/other", "data-dir /var/lib/etcd → /var/lib/other")]
+    [InlineData("--name=infra0", "--name=web", "name infra0 → web")]
+    [InlineData("peer-urls=https://10.0.0.6:2380", "peer-urls=https://10.0.0.6:2390", "initial-advertise-peer-urls https://10.0.0.6:2380 → https://10.0.0.6:2390")]
+    [InlineData("infra1=https://10.0.0.7:2380,", "", "initial-cluster infra0=")]
+    public void A_member_that_runs_is_made_no_other_one(string now, string then, string told)
+    {
+        ClusterView view = View("SSS");
+        EtcdMember member = view.Quorum.Topology.Members[0];
+        string manifest = EtcdManifest.Write(view.Quorum.Topology, member);
+
+        EtcdHostException? refusal = RestartRule.Refusal("h", member, manifest.Replace(now, then, StringComparison.Ordinal), Fit with { Manifest = manifest }, view);
+
+        Assert.Equal("MemberIdentityChanges", refusal?.ErrorId);
+        Assert.Contains(told, refusal!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_runs_may_get_a_name_that_no_other_has()
+    {
+        ClusterView view = View("SSS");
+        EtcdTopology topology = view.Quorum.Topology;
+        view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { PeerUrls = [m.Member!.PeerUrl(topology)] })] } };
+        HostEtcd host = Fit with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
+        EtcdHostException? Refusal(string name)
+            => RestartRule.Refusal("h", topology.Members[0], host.Manifest!.Replace("infra0", name, StringComparison.Ordinal), host, view);
+
+        Assert.Null(Refusal("web"));
+        Assert.Contains("name infra0 → infra1", Refusal("infra1")!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_learner_that_follows_is_no_problem_and_counts_as_back()
+    {
+        var follows = new EtcdEndpointHealth { Endpoint = "", Healthy = true, HasQuorum = false, Took = default };
+        EtcdQuorumMember learner = View("N").Quorum.Members[0] with { IsLearner = true, Health = follows };
+
+        Assert.True(ClusterView.Works(learner));
+        Assert.False(ClusterView.Works(learner with { Health = follows with { Healthy = false } }));
+        Assert.False(ClusterView.Works(learner with { IsLearner = false }));
+    }
+
+    [Theory]
+    [InlineData("SSS", true)]
+    [InlineData("SSSS", true)]
+    [InlineData("SSSSN", true)]
+    [InlineData("SS", false)]
+    [InlineData("SSSN", false)]
+    [InlineData("SSS?", false)]
+    [InlineData("NNN", false)]
+    public void A_member_is_stopped_before_its_removal_only_if_the_others_are_a_quorum_of_the_old_size(string members, bool expected)
+    {
+        ClusterView view = On(View(members), Fit with { DataIds = new WalMetadata(0, 1) }) with { SteadyFor = TimeSpan.Zero };
+
+        Assert.Equal(expected, QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
+    }
+
+    [Fact]
+    public void A_member_is_not_stopped_before_its_removal_unless_its_own_host_can_stop_it()
+    {
+        ClusterView view = View("SSS");
+        HostEtcd own = Fit with { DataIds = new WalMetadata(0, 1) };
+        HostEtcd[] others = [Fit, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }];
+
+        Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
+        Assert.All(others, host => Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], On(view, host))));
+    }
+
+    private static ClusterView On(ClusterView view, HostEtcd host) => view with { Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = host } };
+
+    private static (EtcdQuorumVerdict, EtcdQuorumReason) Verdict(ClusterView view) => (Decide(view, Restart).Verdict, Decide(view, Restart).Reason);
+
+    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumStep step) => QuorumRule.Decide(new Disturbance(step, view.Quorum.Topology.Members[0]), view);
+
+    private static ClusterView View(string members, int? inTopology = null)
+    {
+        var topology = new EtcdTopology
+        {
+            KubernetesVersion = "v1.36.3",
+            Members = [.. Enumerable.Range(0, inTopology ?? members.Length).Select(i => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))],
+        };
+        EtcdQuorumMember[] all =
+        [
+            .. members.Select((c, i) => new EtcdQuorumMember
+            {
+                Name = $"infra{i}",
+                Id = $"{i}",
+                Member = i < topology.Members.Count ? topology.Members[i] : null,
+                Service = c switch { 'S' => Serving, 'N' => NotServing, _ => Unknown },
+                Reason = c == 'S' ? "" : "down",
+            }),
+        ];
+        return new ClusterView
+        {
+            Quorum = new EtcdQuorum { Topology = topology, Members = all, IsListKnown = members.Contains('S') },
+            Hosts = new Dictionary<string, HostEtcd>(),
+            Leader = ("0", 5),
+            SteadyFor = TimeSpan.FromMinutes(1),
+            LostFor = TimeSpan.FromMinutes(1),
+        };
+    }
+}

@@ -1,0 +1,488 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Documents.Pki;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+// For each rule and each state of the cluster, the exact set of operations that the rule refuses.
+public sealed partial class SafetyRulesTests
+{
+    private const string Stale = "LocalStateStale";
+    private const string Unfinished = "OperationUnfinished";
+    private const string BootstrapRefused = "BootstrapRefused";
+    private const string NotMounted = "DataDirectoryNotMounted";
+
+    private delegate EtcdHaException? Rule(ClusterFacts facts, ChangeRequest request);
+
+    [Fact]
+    public void A_quorum_of_members_without_data_is_not_started()
+    {
+        ClusterOperation[] harmless = [Auxiliary, ConfigureClients, ScheduleBackups, UninstallCluster, Restore];
+        ClusterOperation[] withoutManifest = [CopyFiles, ReplaceFiles, ConfigureKubelet, RenewCertificates];
+        ClusterFacts wiped = Facts(Three, Host(Three, 0), Host(Three, 1, clusterId: null), Host(Three, 2, clusterId: null));
+        ClusterFacts blank = Facts(Three, Host(Three, 0), Empty(Three, 1), Empty(Three, 2));
+
+        AssertRefuses(BootstrapRule.OfQuorum, wiped, BootstrapRefused, AllBut(harmless));
+        AssertRefuses(BootstrapRule.OfQuorum, blank, BootstrapRefused, AllBut([.. harmless, .. withoutManifest]));
+        AssertRefuses(BootstrapRule.OfQuorum, WithQuorum(wiped), BootstrapRefused, AllBut([.. harmless, AddMember, RemoveMember, RepairMember]));
+        AssertAllows(BootstrapRule.OfQuorum, With(wiped, Host(Three, 1)));
+        Assert.Equal(NotMounted, Refusal(With(blank, Unmounted(Empty(Three, 2))), Operate));
+        Assert.Equal(NotMounted, Id(BootstrapRule.OfMember, With(Healthy(), Unmounted(Empty(Three, 2))), Install));
+        AssertRefuses(BootstrapRule.OfMember, With(Healthy(), Empty(Three, 2)), "MemberDataMissing", [Install]);
+    }
+
+    [Theory]
+    [InlineData(1, new[] { 0 }, BootstrapRefused)]
+    [InlineData(2, new[] { 0 }, null)]
+    [InlineData(3, new[] { 0 }, null)]
+    [InlineData(3, new[] { 0, 4 }, null)]
+    [InlineData(3, new[] { 0, 1 }, BootstrapRefused)]
+    public void Wiped_members_need_a_majority_of_the_first_build_to_bootstrap(int firstSize, int[] wiped, string? expected)
+    {
+        EtcdTopology five = Cluster(5), first = Cluster(firstSize) with { ClusterId = null };
+        ClusterFacts facts = With(Facts(five), [.. wiped.Select(i => Host(i < firstSize ? first : five, i, clusterId: null))]);
+
+        Assert.Equal(expected, Id(BootstrapRule.OfQuorum, facts, Operate));
+    }
+
+    [Fact]
+    public void One_manifest_of_the_first_build_is_enough_to_bootstrap()
+    {
+        EtcdTopology five = Cluster(5);
+        ClusterFacts facts = With(Facts(five), Host(Three with { ClusterId = null }, 0, clusterId: null), Empty(five, 1));
+
+        Assert.Equal(BootstrapRefused, Id(BootstrapRule.OfQuorum, facts, Operate));
+    }
+
+    [Fact]
+    public void A_host_with_other_data_than_its_member_is_not_changed()
+    {
+        const string Mismatch = "HostIdentityMismatch";
+        InspectedHost leftover = Host(Three, 2, clusterId: 0xB);
+        InspectedHost swapped = Host(Three, 2) with { Etcd = Host(Three, 1).Etcd };
+        InspectedHost replaced = Edit(Host(Three, 2), e => e with { DataIds = new WalMetadata(9, ClusterId) });
+
+        AssertRefuses(HostIdentityRule.Refusal, With(Healthy(), Foreign(2)), "HostBelongsToOtherCluster", AllBut(RemoveMember, RepairMember));
+        AssertRefuses(
+            HostIdentityRule.Refusal, With(Healthy(), leftover), Mismatch, AllBut(Auxiliary, Stop, UninstallCluster, RemoveMember, RepairMember, Restore));
+        AssertRefuses(HostIdentityRule.Refusal, With(Healthy(), swapped), Mismatch, AllBut());
+        AssertRefuses(HostIdentityRule.Refusal, With(Facts(Three), swapped), Mismatch, AllBut());
+        AssertAllows(HostIdentityRule.Refusal, With(Healthy(), Uninstalled(leftover)));
+        AssertAllows(HostIdentityRule.Refusal, With(Healthy(), replaced));
+        Assert.Equal([replaced], With(Healthy(), replaced).WithoutData);
+        Assert.Null(HostIdentityRule.OfForeignHost(Healthy(), leftover));
+    }
+
+    [Fact]
+    public void A_refused_host_is_described_by_what_is_known_about_it()
+    {
+        InspectedHost noData = Edit(Foreign(2), e => e with { DataIds = null });
+
+        Assert.Contains("member infra2 (member ID 3, cluster ID b).", Text(HostIdentityRule.OfForeignHost(Healthy(), Foreign(2))));
+        Assert.Contains("member 3 (member ID 3,", Text(HostIdentityRule.OfForeignHost(Healthy(), Uninstalled(Foreign(2)))));
+        Assert.Contains("member infra2.", Text(HostIdentityRule.OfForeignHost(Healthy(), noData)));
+    }
+
+    [Fact]
+    public void The_role_of_a_host_with_the_data_of_another_cluster_depends_on_who_uses_it()
+    {
+        InspectedHost renewed = WithLeaf(Host(Three, 2, clusterId: 0xB), Make.Now.AddHours(1));
+        ClusterFacts facts = Healthy();
+        EtcdTopology first = Three with { ClusterId = null };
+        ClusterFacts unbuilt = Facts(first, Empty(first, 0));
+
+        Assert.Equal(HostRole.Leftover, facts.RoleOf(renewed));
+        Assert.Equal(HostRole.Leftover, With(facts, Empty(Three, 0), renewed).RoleOf(renewed));
+        Assert.Equal(HostRole.Foreign, Facts(Three, Empty(Three, 0), renewed).RoleOf(renewed));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithCa(renewed, OtherCa())));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed with { Etcd = Host(Three, 1, clusterId: 0xB).Etcd }));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed with { KubeadmConfig = "infra0=https://10.9.9.6:2380" }));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(Uninstalled(renewed)));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(renewed)));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(Stopped(WithoutCertificates(renewed))));
+        Assert.Equal(HostRole.Leftover, facts.RoleOf(Uninstalled(WithoutCertificates(renewed))));
+        Assert.Equal(HostRole.Leftover, unbuilt.RoleOf(Uninstalled(renewed)));
+        Assert.Equal(HostRole.Foreign, unbuilt.RoleOf(renewed));
+    }
+
+    [Fact]
+    public void The_role_of_a_host_without_data_depends_on_its_manifest_and_certificates()
+    {
+        InspectedHost other = Host(Three with { InitialClusterToken = "other" }, 2, clusterId: null);
+        ClusterFacts facts = Healthy();
+        ClusterFacts withoutToken = facts with { Topology = Three with { IsTokenGenerated = true }, Staged = new("/staging") };
+
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(other)));
+        Assert.Equal(HostRole.Empty, withoutToken.RoleOf(WithoutCertificates(other)));
+        Assert.Equal(HostRole.Empty, facts.RoleOf(WithCa(other, OtherCa())));
+        Assert.Equal(HostRole.Empty, facts.RoleOf(WithLeaf(other, Make.Now.AddHours(1))));
+        Assert.Equal(HostRole.Empty, facts.RoleOf(WithoutCertificates(Host(Three, 2, clusterId: null))));
+        Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { DataDirectory = "/data" }, 2, clusterId: null)));
+        Assert.Equal(HostRole.Unknown, facts.RoleOf(Host(Three with { ExtraArgs = [new("wal-dir", "/wal")] }, 2, clusterId: null)));
+    }
+
+    [Theory]
+    [InlineData("first-build", false, false, true)]
+    [InlineData("first-build", true, true, true)]
+    [InlineData("first-build", true, false, false)]
+    [InlineData(null, true, true, false)]
+    public void A_generated_token_is_known_only_with_its_staging_folder(string? token, bool isGenerated, bool isStaged, bool expected)
+    {
+        ClusterFacts facts = Facts(Three) with
+        {
+            Topology = Three with { InitialClusterToken = token, IsTokenGenerated = isGenerated },
+            Staged = new("/staging") { Topology = isStaged ? Three : null },
+        };
+
+        Assert.Equal(expected, facts.IsTokenKnown);
+    }
+
+    [Fact]
+    public void Without_a_recorded_ID_the_cluster_is_the_one_that_most_hosts_of_this_build_have()
+    {
+        EtcdTopology first = Three with { ClusterId = null }, other = first with { InitialClusterToken = "other" };
+        EtcdTopology plain = first with { InitialClusterToken = null }, lost = plain with { IsTokenGenerated = true };
+        ulong computed = EtcdIds.ClusterId(first);
+        static InspectedHost Misnamed(EtcdTopology topology) => Host(topology, 0) with { Etcd = Host(topology, 1).Etcd };
+
+        Assert.Equal("c", Facts(first, Host(first, 0, clusterId: 0xB), Host(first, 1), Host(first, 2)).ClusterId);
+        Assert.Equal("c", Facts(Three, Host(Three, 0, clusterId: 0xB)).ClusterId);
+        Assert.Equal("c", Facts(first, Misnamed(first)).ClusterId);
+        Assert.Equal(EtcdIds.Hex(computed), Facts(first, Uninstalled(Host(first, 0, computed))).ClusterId);
+        Assert.Null(Facts(first, Host(other, 0)).ClusterId);
+
+        // Every cluster can have etcd's default token, so the name and the CA must match as well.
+        Assert.Equal("c", Facts(plain, WithoutCertificates(Host(plain, 0))).ClusterId);
+        Assert.Null(Facts(plain, Misnamed(plain)).ClusterId);
+        Assert.Null(Facts(plain, WithCa(Host(plain, 0), OtherCa())).ClusterId);
+
+        Assert.Equal("c", Facts(lost, Host(other, 0)).ClusterId);
+        Assert.Null(Facts(lost, Misnamed(other)).ClusterId);
+    }
+
+    [Fact]
+    public void Only_the_quorum_of_this_cluster_ends_the_first_build()
+    {
+        EtcdTopology first = Three with { ClusterId = null };
+
+        Assert.True((Facts(first) with { RunningClusterId = "c" }).IsBootstrapped);
+        Assert.False((Facts(first) with { RunningClusterId = "b" }).IsBootstrapped);
+        Assert.False(Facts(first, Empty(first, 0)).IsBootstrapped);
+    }
+
+    [Fact]
+    public void The_dangers_of_the_next_start_are_checked_before_an_operation_begins()
+    {
+        InspectedHost host = Host(Three, 2);
+        ClusterFacts node = With(Healthy(), Edit(host, e => e with { Kubeconfig = "/etc/kubernetes/kubelet.conf" }));
+        ClusterFacts forced = With(Healthy(), Host(Three with { ExtraArgs = [new("force-new-cluster", "true")] }, 2));
+        ClusterFacts elsewhere = With(Healthy(), Host(Three with { DataDirectory = "/data" }, 2));
+
+        AssertRefuses(SafetyRules.Refusal, node, "KubeletBelongsToCluster", [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster]);
+        AssertRefuses(SafetyRules.Refusal, With(Healthy(), Unmounted(host)), NotMounted, [RotateCa, Install, Upgrade, ChangeMember]);
+        AssertRefuses(SafetyRules.Refusal, forced, "ForceNewClusterSet", [RotateCa]);
+        AssertRefuses(
+            SafetyRules.Refusal, elsewhere, "DataDirectoryMismatch", [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster, ScheduleBackups]);
+        Assert.Null(Refusal(node, Install, 0, 1));
+    }
+
+    [Fact]
+    public void A_topology_from_before_a_restore_is_stale()
+    {
+        InspectedHost[] restored = [.. Enumerable.Range(0, 3).Select(i => Host(Three, i, clusterId: 0xB))];
+        ClusterFacts two = With(Facts(Three), restored[1], restored[2]);
+        ClusterFacts split = Facts(Three, Host(Three, 0, clusterId: 0xA), restored[1], restored[2]);
+
+        AssertRefuses(FreshnessRule.OfClusterId, two, Stale, AllBut());
+        AssertRefuses(FreshnessRule.OfClusterId, Facts(Three, restored[0]), Stale, AllBut());
+        AssertRefuses(FreshnessRule.OfClusterId, With(two, Marked(restored[1], hasStarted: true)), Stale, AllBut(Restore));
+        AssertAllows(FreshnessRule.OfClusterId, With(Facts(Three), restored[2]));
+        AssertAllows(FreshnessRule.OfClusterId, With(two, Uninstalled(restored[2])));
+        AssertAllows(FreshnessRule.OfClusterId, With(two, WithCa(restored[2], OtherCa())));
+        AssertAllows(FreshnessRule.OfClusterId, Facts(Three, Marked(restored[0])));
+        Assert.Contains("cluster ID b, and the topology has c", Text(FreshnessRule.OfClusterId, split, Operate));
+    }
+
+    [Fact]
+    public void A_cluster_that_has_moved_to_other_hosts_is_not_treated_as_lost()
+    {
+        ClusterFacts moved = WithEntry(With(Healthy(), Empty(Three, 2)), 2, e => e with { PeerUrls = ["https://10.0.0.9:2380"] });
+
+        AssertRefuses(FreshnessRule.OfUnlistedMembers, Facts(Three) with { UnlistedMembers = ["infra3"] }, Stale, AllBut(Auxiliary, Stop));
+        AssertRefuses(FreshnessRule.OfUnlistedMembers, With(moved, Empty(Three, 1)), Stale, AllBut(Auxiliary, Stop));
+        AssertAllows(FreshnessRule.OfUnlistedMembers, moved);
+    }
+
+    [Fact]
+    public void Each_difference_from_the_member_list_refuses_the_operations_that_depend_on_it()
+    {
+        ClusterOperation[] membership = [AddMember, RemoveMember, RepairMember, ChangeMember];
+        ClusterOperation[] targetsOnly = [Operate, Stop, UninstallCluster, ConfigureKubelet];
+        ClusterFacts facts = Healthy();
+        ClusterFacts renamed = WithEntry(facts, 2, e => e with { Name = "c" });
+        ClusterFacts moved = WithEntry(facts, 2, e => e with { PeerUrls = ["https://10.0.0.9:2380"] });
+        ClusterFacts shrunk = facts with { MemberList = [.. facts.MemberList!.Take(2)] };
+        ClusterFacts grown = facts with { MemberList = WithQuorum(Facts(Cluster(4))).MemberList };
+
+        AssertRefuses(FreshnessRule.OfContent, renamed, Stale, AllBut(Auxiliary, Restore, ChangeMember));
+        AssertRefuses(FreshnessRule.OfContent, renamed, Stale, AllBut([Auxiliary, Restore, .. targetsOnly]), 0);
+        AssertRefuses(FreshnessRule.OfContent, moved, Stale, AllBut([Auxiliary, Restore, .. membership]));
+        AssertRefuses(FreshnessRule.OfContent, shrunk, Stale, AllBut([Auxiliary, Restore, .. membership, .. targetsOnly]));
+        AssertRefuses(FreshnessRule.OfContent, grown, Stale, AllBut([Auxiliary, Restore, .. membership, .. targetsOnly]));
+        AssertAllows(FreshnessRule.OfContent, WithEntry(facts, 2, e => e with { Name = "" }));
+        Assert.Contains("named c", Assert.Single(FreshnessRule.MemberDifferences(renamed)));
+        Assert.Contains("10.0.0.9", Assert.Single(FreshnessRule.MemberDifferences(moved)));
+    }
+
+    [Fact]
+    public void A_staging_folder_with_another_CA_than_all_members_is_stale()
+    {
+        ClusterFacts facts = Healthy();
+
+        AssertRefuses(
+            FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Authority = OtherCa() } }, Stale,
+            AllBut(Auxiliary, ReplaceFiles, ConfigureKubelet, UninstallCluster));
+        AssertAllows(FreshnessRule.OfContent, With(facts, WithCa(Host(Three, 0), OtherCa())));
+        AssertAllows(FreshnessRule.OfContent, facts with { Staged = new("/staging") });
+    }
+
+    [Fact]
+    public void Newer_certificates_are_renewed_only_if_no_SAN_and_no_key_algorithm_is_lost()
+    {
+        ClusterOperation[] copying = [Install, CopyFiles, ReplaceFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore];
+        DateTimeOffset later = Make.Now.AddHours(1);
+        InspectedHost host = Host(Three, 0), renewed = WithLeaf(host, later);
+        InspectedHost withSan = WithCertificate(host, Peer, Leaf(host.Member with { PeerCertSans = ["etcd.example.com"] }, later));
+        using IssuingAuthority issuer = Make.Issuer(Ca);
+        PemWithKey otherKey = CertificateFactory.CreateLeaf(Make.Profile(Peer), issuer, EtcdKeyAlgorithm.EcdsaP384, later, Make.Year);
+
+        AssertRefuses(FreshnessRule.OfContent, With(Healthy(), renewed), Stale, copying);
+        AssertRefuses(FreshnessRule.OfContent, With(Healthy(), withSan), Stale, [.. copying, RenewCertificates, RotateCa]);
+        AssertRefuses(
+            FreshnessRule.OfContent, With(Healthy(), WithCertificate(host, Peer, new(otherKey.Pem, later))), Stale, [.. copying, RenewCertificates, RotateCa]);
+        AssertAllows(FreshnessRule.OfContent, With(Healthy(), renewed with { Etcd = Host(Three, 1, clusterId: 0xB).Etcd }));
+    }
+
+    [Fact]
+    public void A_CA_key_that_was_removed_from_its_host_is_not_copied_there_again()
+    {
+        EtcdTopology topology = Three with { CaKeyHost = "infra0" };
+        ClusterFacts withoutKey = WithQuorum(Facts(topology));
+        ClusterFacts facts = withoutKey with { Staged = withoutKey.Staged with { HasCaKey = true } };
+        EtcdTopology first = topology with { ClusterId = null };
+
+        AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, CopyFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore, RotateCa]);
+        AssertAllows(FreshnessRule.OfContent, withoutKey);
+        AssertAllows(FreshnessRule.OfContent, facts with { Topology = first, RunningClusterId = null });
+        AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
+        AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 0) with { Decisions = new(HasCaKey: true, null) }));
+        AssertAllows(FreshnessRule.OfContent, With(facts, WithoutCertificates(Host(Three, 0))));
+    }
+
+    [Fact]
+    public void A_backup_schedule_that_was_changed_on_the_hosts_is_not_reverted()
+    {
+        EtcdBackupScheduleSettings own = new(), changed = new() { Interval = TimeSpan.FromHours(1) };
+        ClusterFacts withoutTimers = WithQuorum(Facts(Three with { BackupSchedule = own }));
+        ClusterFacts facts = With(withoutTimers, Host(Three, 0) with { Decisions = new(false, changed) });
+
+        AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
+        AssertAllows(FreshnessRule.OfContent, withoutTimers);
+        AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
+        AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 1) with { Decisions = new(false, own) }));
+    }
+
+    [Fact]
+    public void The_version_of_the_topology_is_compared_with_the_newest_member()
+    {
+        ClusterOperation[] writing = [Install, AddMember, RepairMember, ChangeMember, Restore];
+        InspectedHost patched = Host(Three with { ImageTag = "3.5.30-0" }, 0);
+        ClusterFacts facts = With(Healthy(), patched);
+
+        AssertRefuses(FreshnessRule.OfContent, facts, Stale, writing);
+        AssertRefuses(FreshnessRule.OfContent, With(facts, Stopped(patched)), Stale, writing);
+        AssertAllows(FreshnessRule.OfContent, With(facts, Edit(patched, e => e with { Own = [] })));
+        AssertAllows(FreshnessRule.OfContent, With(facts, Recording(patched, OperationKind.Upgrade)));
+        AssertAllows(FreshnessRule.OfContent, facts with { Topology = Three with { ClusterId = null }, RunningClusterId = null });
+    }
+
+    [Fact]
+    public void An_unfinished_restore_allows_only_the_ways_to_finish_or_abandon_it()
+    {
+        ulong restoredId = EtcdIds.ClusterId(Three with { InitialClusterToken = "token", ClusterId = null });
+        InspectedHost started = Marked(Host(Three, 0, restoredId), hasStarted: true);
+        ClusterFacts facts = Facts(Three, started, Marked(Host(Three, 1, restoredId)), Host(Three, 2));
+
+        AssertRefuses(UnfinishedRule.OfRestore, facts, "RestoreUnfinished", AllBut(Restore, UninstallCluster, Auxiliary));
+        Assert.True(UnfinishedRule.IsRestoring(Facts(Three, Uninstalled(started))));
+        Assert.False(UnfinishedRule.IsRestoring(Facts(Three, started)));
+        Assert.False(UnfinishedRule.IsRestoring(facts with { RunningClusterId = "c" }));
+        Assert.False(UnfinishedRule.IsRestoring(Facts(Three, Marked(Foreign(2)))));
+        Assert.False(UnfinishedRule.IsRestoring(Facts(Three, Marked(Host(Three, 0, restoredId)), Host(Three, 1), Host(Three, 2))));
+        Assert.False(UnfinishedRule.IsRestoring(Facts(Three, Marked(Host(Three, 0, clusterId: 0xB)), Host(Three, 1), Host(Three, 2))));
+    }
+
+    [Fact]
+    public void The_files_of_a_restore_are_removable_once_the_cluster_has_a_quorum_and_all_manifests()
+    {
+        InspectedHost marked = Marked(Host(Three, 0));
+
+        Assert.Equal([marked], UnfinishedRule.WithFinishedRestore(With(Healthy(), marked)));
+        Assert.Empty(UnfinishedRule.WithFinishedRestore(With(Facts(Three), marked)));
+        Assert.Empty(UnfinishedRule.WithFinishedRestore(With(Healthy(), marked, Uninstalled(Marked(Host(Three, 1))))));
+    }
+
+    [Fact]
+    public void An_unfinished_CA_rotation_needs_its_staging_folder()
+    {
+        ClusterFacts facts = Healthy();
+        InspectedHost both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
+        ClusterFacts elsewhere = With(facts, Recording(both, OperationKind.CaRotation));
+
+        AssertRefuses(
+            UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Unfinished, [Upgrade, AddMember, ChangeMember]);
+        AssertRefuses(UnfinishedRule.OfOthers, elsewhere, Unfinished, AllButRoutineAnd(ScheduleBackups));
+        AssertAllows(UnfinishedRule.OfOthers, With(facts, both));
+        Assert.Contains("Finish-CaRotation", Text(UnfinishedRule.OfOthers, elsewhere, Install));
+    }
+
+    [Fact]
+    public void A_CA_rotation_whose_staging_folder_is_lost_is_abandoned_only_on_request()
+    {
+        InspectedHost both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
+        ClusterFacts facts = With(Healthy(), Recording(both, OperationKind.CaRotation)) with { Staged = new("/staging") };
+
+        AssertRefuses(UnfinishedRule.OfOthers, facts, Unfinished, AllButRoutineAnd(ScheduleBackups));
+        Assert.Null(UnfinishedRule.OfOthers(facts, new(RotateCa, Three.Members) { MayAbandonRotation = true }));
+        Assert.Contains("-AbandonUnfinished", Text(UnfinishedRule.OfOthers, facts, RotateCa));
+        Assert.DoesNotContain("-AbandonUnfinished", Text(UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Upgrade));
+    }
+
+    [Fact]
+    public void A_refused_change_of_the_minor_version_names_the_topology()
+    {
+        ClusterFacts facts = With(Healthy(), [.. Enumerable.Range(0, 3).Select(i => Host(Three with { ImageTag = "3.4.23-0" }, i))]);
+
+        EtcdHaException? refusal = FreshnessRule.OfContent(facts, new(Install, Three.Members));
+
+        Assert.Equal(("MinorVersionChange", facts.Topology), (refusal?.ErrorId, refusal?.Subject));
+    }
+
+    [Fact]
+    public void An_unfinished_upgrade_keeps_its_last_old_member()
+    {
+        ClusterOperation[] allowed = [Upgrade, Restore, RenewCertificates, ConfigureClients, ScheduleBackups];
+        EtcdTopology old = Three with { ImageTag = "3.4.23-0" };
+        ClusterFacts held = With(Healthy(), Host(old, 2));
+        ClusterFacts recorded = With(held, Recording(Host(Three, 0), OperationKind.Upgrade));
+
+        AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd(allowed), 2);
+        AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd([.. allowed, RemoveMember, RepairMember]), 0);
+        AssertAllows(UnfinishedRule.OfOthers, With(Healthy(), Host(Three with { ImageTag = "3.5.15-0" }, 2)));
+        Assert.Contains("-EtcdVersion 3.5.16", Text(UnfinishedRule.OfOthers, held, Install));
+        Assert.DoesNotContain("-FinishUpgrade", Text(UnfinishedRule.OfOthers, held, Install));
+        Assert.Contains("Finish-Upgrade", Text(UnfinishedRule.OfOthers, recorded, Install));
+    }
+
+    [Fact]
+    public void An_unfinished_member_change_allows_the_commands_that_finish_it()
+    {
+        ClusterOperation[] allowed = [AddMember, RemoveMember, RepairMember, Restore];
+        InspectedHost recording = Recording(Host(Three, 0), OperationKind.MemberChange);
+        ClusterFacts learner = WithEntry(Healthy(), 2, e => e with { IsLearner = true });
+        ClusterFacts grown = Healthy() with { MemberList = WithQuorum(Facts(Cluster(4))).MemberList };
+
+        AssertRefuses(UnfinishedRule.OfOthers, learner, Unfinished, AllButRoutineAnd(allowed));
+        AssertRefuses(UnfinishedRule.OfOthers, With(grown, recording), Unfinished, AllButRoutineAnd([.. allowed, ChangeMember]));
+        AssertAllows(UnfinishedRule.OfOthers, grown);
+        Assert.Matches("Repair-EtcdMember -Member infra2.*Remove-EtcdMember -Member infra2", Text(UnfinishedRule.OfOthers, learner, Install));
+        Assert.Matches("Add-EtcdMember.*-MemberId 4", Text(UnfinishedRule.OfOthers, WithEntry(grown, 3, e => e with { IsLearner = true }), Install));
+        Assert.Contains("Finish-MemberChange", Text(UnfinishedRule.OfOthers, With(learner, recording), Install));
+    }
+
+    // Each line has two reasons for a refusal, and expects the cause rather than the symptom.
+    [Fact]
+    public void The_rules_are_applied_in_order()
+    {
+        InspectedHost node = Edit(Host(Three, 0), e => e with { Kubeconfig = "/etc/kubernetes/kubelet.conf" });
+        ClusterFacts wiped = Facts(Three, Host(Three, 0), Empty(Three, 1), Empty(Three, 2));
+        ClusterFacts learner = WithEntry(Healthy(), 2, e => e with { IsLearner = true });
+        ClusterFacts rotating = learner with { Staged = learner.Staged with { IsRotatingCa = true } };
+        InspectedHost old = Host(Three with { ImageTag = "3.4.23-0" }, 1);
+
+        Assert.Equal("RestoreUnfinished", Refusal(Facts(Three, Marked(Host(Three, 0, clusterId: 0xB))), Install));
+        Assert.Equal(Stale, Refusal(Facts(Three, Host(Three, 0, clusterId: 0xB)), Install));
+        Assert.Equal("HostBelongsToOtherCluster", Refusal(With(Healthy(), node, Foreign(2)), Install));
+        Assert.Equal("KubeletBelongsToCluster", Refusal(With(wiped, node) with { UnlistedMembers = ["infra3"] }, Install));
+        Assert.Equal(Stale, Refusal(wiped with { UnlistedMembers = ["infra3"] }, Install));
+        Assert.Equal(BootstrapRefused, Refusal(With(wiped, Recording(Host(Three, 0), OperationKind.Upgrade)), Install));
+        Assert.Equal(Unfinished, Refusal(WithEntry(learner, 1, e => e with { Name = "b" }), Install));
+        Assert.Equal(Stale, Refusal(WithEntry(With(Healthy(), Empty(Three, 2)), 1, e => e with { Name = "b" }), Install));
+        Assert.Contains("Update-EtcdCertificateAuthority", Text(SafetyRules.Refusal, With(rotating, old), ChangeMember));
+        Assert.Contains("Update-EtcdCluster", Text(SafetyRules.Refusal, With(learner, old), ChangeMember));
+    }
+
+    private static void AssertRefuses(Rule rule, ClusterFacts facts, string errorId, ClusterOperation[] refused, int? target = null)
+    {
+        IReadOnlyList<EtcdMember> targets = target is { } index ? [facts.Topology.Members[index]] : facts.Topology.Members;
+        var actual = AllBut().Select(operation => (Operation: operation, Error: rule(facts, new(operation, targets))))
+            .Where(result => result.Error is not null).ToArray();
+
+        Assert.Equal(refused.Order().Select(operation => (operation, errorId)), actual.Select(result => (result.Operation, result.Error!.ErrorId)));
+        Assert.All(actual, result => Assert.True(result.Error!.Subject is EtcdMember or EtcdTopology));
+    }
+
+    private static void AssertAllows(Rule rule, ClusterFacts facts) => AssertRefuses(rule, facts, "", []);
+
+    private static ClusterOperation[] AllBut(params ClusterOperation[] allowed) => [.. Enum.GetValues<ClusterOperation>().Except(allowed)];
+
+    private static ClusterOperation[] AllButRoutineAnd(params ClusterOperation[] allowed)
+        => AllBut([Auxiliary, Operate, Stop, UninstallCluster, ConfigureKubelet, .. allowed]);
+
+    private static string? Id(Rule rule, ClusterFacts facts, ClusterOperation operation)
+        => rule(facts, new(operation, facts.Topology.Members))?.ErrorId;
+
+    private static string Text(Rule rule, ClusterFacts facts, ClusterOperation operation) => Text(rule(facts, new(operation, facts.Topology.Members)));
+
+    private static string Text(EtcdHaException? error) => $"{error?.Message} {error?.RecommendedAction}";
+
+    private static ClusterFacts Healthy() => WithQuorum(Facts(Three));
+
+    private static ClusterFacts With(ClusterFacts facts, params InspectedHost[] hosts)
+        => facts with { Hosts = [.. facts.Hosts.Select(old => hosts.FirstOrDefault(h => h.Member.Name == old.Member.Name) ?? old)] };
+
+    private static ClusterFacts WithEntry(ClusterFacts facts, int index, Func<EtcdClusterMember, EtcdClusterMember> change)
+        => facts with { MemberList = [.. facts.MemberList!.Select((entry, i) => i == index ? change(entry) : entry)] };
+
+    private static InspectedHost Edit(InspectedHost host, Func<HostEtcd, HostEtcd> change) => host with { Etcd = change(host.Etcd) };
+
+    private static InspectedHost Foreign(int index) => WithCa(
+        WithLeaf(Host(Three with { InitialClusterToken = "other" }, index, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
+
+    private static InspectedHost Uninstalled(InspectedHost host) => Edit(host, e => e with { All = [], Own = [], Manifest = null });
+
+    private static InspectedHost Stopped(InspectedHost host) => Edit(Uninstalled(host), e => e with { Stopped = host.Etcd.Manifest });
+
+    private static InspectedHost Unmounted(InspectedHost host) => Edit(host, e => e with { MissingMount = new("/var/lib/etcd", "/etc/fstab") });
+
+    private static InspectedHost Marked(InspectedHost host, bool hasStarted = false)
+        => host with { Restore = new RestoreMark("token", "source", new(1, 2), hasStarted, false, false) };
+
+    private static InspectedHost Recording(InspectedHost host, OperationKind kind)
+        => host with { Operations = new Dictionary<OperationKind, string> { [kind] = $"Finish-{kind}" } };
+
+    private static PlacedCertificate OtherCa() => new(Make.Authority().Pem, Make.Now);
+
+    private static InspectedHost WithCa(InspectedHost host, PlacedCertificate ca) => WithCertificate(host, KubeadmCertificates.AuthorityName, ca);
+
+    private static InspectedHost WithCertificate(InspectedHost host, string name, PlacedCertificate certificate)
+        => host with { Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [name] = certificate } };
+
+    private static InspectedHost WithoutCertificates(InspectedHost host) => host with { Certificates = new Dictionary<string, PlacedCertificate>() };
+}

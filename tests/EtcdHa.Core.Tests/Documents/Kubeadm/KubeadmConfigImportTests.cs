@@ -1,0 +1,362 @@
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Spec.Topology;
+using FsCheck;
+using FsCheck.Fluent;
+
+namespace EtcdHa.Core.Tests.Documents.Kubeadm;
+
+public sealed class KubeadmConfigImportTests
+{
+    [Theory]
+    [InlineData("kubeadm-1.36.3")]
+    [InlineData("kubeadm-1.32.13")]
+    public void The_pages_three_files_become_the_pages_topology(string version)
+    {
+        ValidatedTopology read = Read([.. Enumerable.Range(0, 3).Select(i => Golden.Text($"{version}/infra{i}/config.yaml"))]);
+
+        EtcdTopology page = TopologyRules.Validate(Samples.Page("v" + version["kubeadm-".Length..])).Topology;
+        Assert.Equal(TopologyFile.Write(page), TopologyFile.Write(read.Topology));
+        Assert.DoesNotContain(read.Warnings, w => w.Contains("No file", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("kubeadm-1.36.3/infra1")]
+    [InlineData("kubeadm-1.36.3/ipv6")]
+    [InlineData("kubeadm-1.36.3/old-v1beta3")]
+    [InlineData("kubeadm-1.31.14/infra0")]
+    public void One_file_names_all_three_members(string golden)
+    {
+        string text = Golden.Text(golden + "/config.yaml");
+
+        ValidatedTopology read = Read(text);
+
+        Assert.Equal(["infra0", "infra1", "infra2"], read.Topology.Members.Select(m => m.Name));
+        Assert.Contains(read.Warnings, w => w.Contains("No file of infra", StringComparison.Ordinal));
+        EtcdMember member = read.Topology.Members.Single(m => text.Contains($"    name: {m.Name}\n", StringComparison.Ordinal));
+        Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, member));
+    }
+
+    [Theory]
+    [MemberData(nameof(GoldenCase.Readable), MemberType = typeof(GoldenCase))]
+    public void Every_configuration_kubeadm_was_given_becomes_a_topology_or_is_refused_with_a_reason(string golden)
+    {
+        string text = Golden.Text(golden + "/config.yaml");
+        try
+        {
+            ValidatedTopology read = Read(text);
+
+            KubeadmEtcdConfig config = KubeadmConfigReader.Read(text, "config.yaml").Config;
+            EtcdMember member = read.Topology.Members.Single(m => m.Name == config.NodeName);
+            Assert.Equal(config.AdvertiseAddress, member.Address);
+            Assert.Equal(config.ServerCertSans.Append(member.Address).ToHashSet(), [.. CertificateSans.Server(read.Topology, member)]);
+            Assert.Equal(config.PeerCertSans.Append(member.Address).ToHashSet(), [.. CertificateSans.Peer(read.Topology, member)]);
+        }
+        catch (EtcdTopologyException e)
+        {
+            // Two URLs of one listener, a variable of a flag that the manifest sets, an image that does not start: no topology has these.
+            Assert.Contains(e.ErrorId, new[] { "KubeadmConfigNotTopology", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgOwned" });
+        }
+    }
+
+    [Theory]
+    [InlineData("v1.14.10", "v1beta1")]
+    [InlineData("v1.20.2", "v1beta2")]
+    [InlineData("v1.30.14", "v1beta3")]
+    [InlineData("v1.36.3", "v1beta3")]
+    [InlineData("v1.36.3", "v1beta4")]
+    public void A_topology_comes_back_from_every_api_version(string version, string api) => Prop.ForAll(Topologies(version, api).ToArbitrary(), topology =>
+    {
+        EtcdTopology valid = TopologyRules.Validate(topology).Topology;
+        string[] written = [.. valid.Members.Select(m => KubeadmConfigWriter.Write(valid, m))];
+
+        EtcdTopology again = Read(written).Topology;
+
+        Assert.Equal(written, again.Members.Select(m => KubeadmConfigWriter.Write(again, m)));
+        Assert.Equal(TopologyFile.Write(valid), TopologyFile.Write(again));
+    }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(100)));
+
+    [Soak]
+    [Theory]
+    [InlineData("v1.14.10", "v1beta1")]
+    [InlineData("v1.20.2", "v1beta2")]
+    [InlineData("v1.30.14", "v1beta3")]
+    [InlineData("v1.36.3", "v1beta3")]
+    [InlineData("v1.36.3", "v1beta4")]
+    public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
+
+    [Theory]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen on https://10.0.0.6:2380 only")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379", "etcd will listen on https://10.0.0.6:2379 only")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "has http://127.0.0.1:2379 besides")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "has https://localhost:2379 besides")]
+    [InlineData("value: new", "value: existing", "in a member's first start only")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "they are taken from initial-cluster")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is taken to be v1.36.3")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is taken to be v1.36.3")]
+    public void B14_B15_B18_What_people_have_and_a_topology_has_not_is_a_warning(string page, string theirs, string warning)
+    {
+        string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
+        Assert.Contains(page, text, StringComparison.Ordinal);
+
+        ValidatedTopology read = Read(text.Replace(page, theirs, StringComparison.Ordinal));
+
+        Assert.Contains(read.Warnings, w => w.Contains(warning, StringComparison.Ordinal));
+        Assert.Equal(TopologyFile.Write(Read(text).Topology), TopologyFile.Write(read.Topology));
+    }
+
+    [Fact]
+    public void B15_A_grown_cluster_has_the_members_of_the_longest_list()
+    {
+        const string All = "infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380";
+        string[] texts = [.. Enumerable.Range(0, 3).Select(i => Golden.Text($"kubeadm-1.36.3/infra{i}/config.yaml"))];
+        string page = TopologyFile.Write(Read(texts).Topology);
+        texts[0] = texts[0].Replace(All, "infra0=https://10.0.0.6:2380", StringComparison.Ordinal);
+        texts[1] = texts[1].Replace(All, "infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380", StringComparison.Ordinal);
+
+        Assert.Equal(page, TopologyFile.Write(Read(texts).Topology));
+    }
+
+    [Theory]
+    [InlineData("v1.36.3", "v1beta4")]
+    [InlineData("v1.30.14", "v1beta3")]
+    public void B12_What_differs_between_the_members_arguments_stays_the_members(string version, string api)
+    {
+        string[] files = [.. Enumerable.Range(0, 3).Select(i => File(version, api, i, $"http://127.0.0.1:2381,http://10.0.0.{6 + i}:2381"))];
+
+        EtcdTopology read = Read(files).Topology;
+
+        Assert.Equal([new("quota-backend-bytes", "8589934592")], read.ExtraArgs);
+        Assert.All(read.Members, m => Assert.Equal([new("listen-metrics-urls", $"http://127.0.0.1:2381,http://{m.Address}:2381")], m.ExtraArgs));
+        Assert.Equal(files, read.Members.Select(m => KubeadmConfigWriter.Write(read, m)));
+        Assert.Equal(TopologyFile.Write(read), TopologyFile.Write(TopologyFile.Read(TopologyFile.Write(read), "f")));
+    }
+
+    [Fact]
+    public void B12_One_file_gives_its_own_address_to_no_other_member()
+    {
+        EtcdTopology read = Read(File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381,http://10.0.0.7:2381")).Topology;
+
+        Assert.Equal([0, 1, 0], read.Members.Select(m => m.ExtraArgs.Count));
+        Assert.Equal("quota-backend-bytes", Assert.Single(read.ExtraArgs).Name);
+    }
+
+    [Fact]
+    public void B12_A_metrics_port_and_urls_of_other_members_go_together()
+    {
+        EtcdTopology read = Read(
+            File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2391"), File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381,http://10.0.0.7:2381"), File("v1.36.3", "v1beta4", 2, "http://127.0.0.1:2391")).Topology;
+
+        Assert.Equal(2391, read.MetricsPort);
+        Assert.Equal(["http://127.0.0.1:2391", "http://127.0.0.1:2381", "http://127.0.0.1:2391"], read.Members.Select(m => m.MetricsUrl(read)));
+    }
+
+    [Fact]
+    public void B19_An_argument_given_twice_is_read_with_a_warning()
+    {
+        string text = File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2381\n        - name: listen-metrics-urls\n          value: http://127.0.0.1:2391");
+
+        ValidatedTopology read = Read(text);
+
+        Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, read.Topology.Members[0]));
+        Assert.Contains(read.Warnings, w => w.Contains("etcd takes 'http://127.0.0.1:2391'; 'http://127.0.0.1:2381' has no effect", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_ports_of_one_member_alone_stays_its_own()
+    {
+        EtcdTopology topology = TopologyRules.Validate(Samples.Page() with
+        {
+            Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7") { ClientPort = 3379, PeerPort = 3380, MetricsPort = 3381, ServerCertSans = ["b.example.com"] }],
+        }).Topology;
+
+        EtcdTopology again = Read([.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m))]).Topology;
+
+        Assert.Equal(TopologyFile.Write(topology), TopologyFile.Write(again));
+    }
+
+    [Theory]
+    [InlineData("v1beta1")]
+    [InlineData("v1beta2")]
+    public void The_old_pages_shape_is_read_with_a_warning_of_its_certificates(string api)
+    {
+        EtcdTopology topology = TopologyRules.Validate(Samples.Page("v1.20.2") with { KubeadmApiVersion = api }).Topology;
+
+        ValidatedTopology read = Read([.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m, clusterConfigurationOnly: true))]);
+
+        Assert.Equal(TopologyFile.Write(topology), TopologyFile.Write(read.Topology));
+        Assert.Contains(read.Warnings, w => w.Contains("website#31287", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_loopback_listener_besides_is_a_warning()
+    {
+        string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml")
+            .Replace("value: https://10.0.0.6:2379", "value: https://10.0.0.6:2379,https://127.0.0.1:2379", StringComparison.Ordinal)
+            .Replace("name: advertise-client-urls\n          value: https://10.0.0.6:2379,https://127.0.0.1:2379", "name: advertise-client-urls\n          value: https://10.0.0.6:2379", StringComparison.Ordinal);
+
+        Assert.Contains(Read(text).Warnings, w => w.Contains("https://127.0.0.1:2379 besides", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Another_kubernetes_version_brings_an_old_file_to_an_api_version_that_is_read()
+    {
+        ValidatedTopology read = KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
+
+        Assert.Equal("v1beta4", read.Topology.KubeadmApiVersion);
+        Assert.Contains(read.Warnings, w => w.Contains("does not read v1beta1", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.2", "kubernetesVersion")]
+    [InlineData("infra2=https://10.0.0.8:2380", "infra2=https://10.0.0.9:2380", "initial-cluster")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncertificatesDir: /etc/etcd/pki", "certificatesDir")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\nencryptionAlgorithm: ECDSA-P256", "encryptionAlgorithm")]
+    public void Files_that_contradict_each_other_are_refused_naming_both(string old, string changed, string what)
+    {
+        string second = Golden.Text("kubeadm-1.36.3/infra1/config.yaml").Replace(old, changed, StringComparison.Ordinal);
+
+        EtcdTopologyException error = Refused("KubeadmConfigContradiction", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
+
+        Assert.Contains("0.yaml and 1.yaml contradict each other in " + what, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void B15_Versions_of_a_grown_cluster_are_those_of_the_version_given()
+    {
+        string old = File("v1.30.14", "v1beta3", 0, "http://127.0.0.1:2381");
+        KubeadmConfigText[] files = [new("old.yaml", old), new("new.yaml", File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381"))];
+
+        Assert.Contains("-KubernetesVersion", Refused("KubeadmConfigContradiction", [.. files.Select(f => f.Text)]).RecommendedAction, StringComparison.Ordinal);
+        Assert.Equal("v1.36.3", KubeadmConfigImport.Read(files, "v1.36.3").Topology.KubernetesVersion);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.6:2380,infra1", "10.0.0.6:2380, infra1", "KubeadmConfigNotTopology")]
+    [InlineData("initial-cluster\n          value: infra0=https://10.0.0.6:2380", "initial-cluster\n          value: infra0=http://10.0.0.6:2380", "KubeadmConfigNotTopology")]
+    [InlineData("infra1=https://10.0.0.7:2380", "infra1=https://etcd1.example.com:2380", "KubeadmConfigMemberAddressUnknown")]
+    [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigNotTopology")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigNotTopology")]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "KubeadmConfigNotTopology")]
+    [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigNotTopology")]
+    [InlineData("    name: infra0\nlocal", "    name: infra9\nlocal", "KubeadmConfigMemberNotInCluster")]
+    [InlineData("kubernetesVersion: v1.36.3\n", "", "KubeadmConfigVersionMissing")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: stable", "KubeadmConfigVersionMissing")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\nencryptionAlgorithm: ED25519", "KubeadmConfigAlgorithmUnknown")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncertificateValidityPeriod: 0s", "ValidityInvalid")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncertificateValidityPeriod: -1h", "ValidityInvalid")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncaCertificateValidityPeriod: 1h", "ValidityInvalid")]
+    [InlineData("serverCertSANs:\n        - \"10.0.0.6\"", "serverCertSANs:\n        - Infra0", "SanInvalid")]
+    [InlineData("    local:\n", "    local:\n        dataDir: relative/dir\n", "PathNotAbsolute")]
+    [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgOwned")]
+    public void What_a_topology_cannot_say_or_kubeadm_accepts_without_sense_is_refused(string old, string changed, string errorId)
+    {
+        string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
+        Assert.Contains(old, page, StringComparison.Ordinal);
+
+        Refused(errorId, page.Replace(old, changed, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void B12_An_argument_that_stands_twice_is_the_members_with_both_values_where_one_names_its_address()
+    {
+        string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml").Replace(
+            "        extraArgs:\n",
+            "        extraArgs:\n        - name: listen-metrics-urls\n          value: http://127.0.0.1:2381\n"
+                + "        - name: listen-metrics-urls\n          value: http://10.0.0.6:2381\n",
+            StringComparison.Ordinal);
+
+        EtcdTopology topology = Read(page).Topology;
+
+        Assert.Empty(topology.ExtraArgs);
+        Assert.Equal(["http://127.0.0.1:2381", "http://10.0.0.6:2381"], topology.Members[0].ExtraArgs.Select(a => a.Value));
+    }
+
+    [Fact]
+    public void B16_A_node_whose_name_is_not_its_members_is_refused_with_both_names()
+    {
+        string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml")
+            .Replace("    name: infra0\nlocal", "    name: ip-10-0-0-6.ec2.internal\nlocal", StringComparison.Ordinal);
+
+        EtcdTopologyException error = Refused("KubeadmConfigMemberNotInCluster", page);
+
+        Assert.Contains("ip-10-0-0-6.ec2.internal", error.Message, StringComparison.Ordinal);
+        Assert.Contains("infra0", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Two_files_of_one_member_are_refused()
+    {
+        string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
+
+        EtcdTopologyException error = Refused("KubeadmConfigMemberTwice", text, text);
+
+        Assert.Contains("0.yaml and 1.yaml are both for member 'infra0'", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: v1.36.3\n")]
+    [InlineData("apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeRegistration: {name: infra0}\n")]
+    public void A_file_that_leaves_member_or_address_to_the_machine_is_refused(string text) => Refused("KubeadmConfigMemberUnnamed", text);
+
+    // The page's file of a member, with a quota and these metrics URLs.
+    private static string File(string version, string api, int member, string urls)
+    {
+        EtcdTopology topology = Samples.Page(version) with { KubeadmApiVersion = api, ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("listen-metrics-urls", "URLS")] };
+        return KubeadmConfigWriter.Write(topology, topology.Members[member]).Replace("URLS", urls, StringComparison.Ordinal);
+    }
+
+    private static ValidatedTopology Read(params string[] texts) =>
+        KubeadmConfigImport.Read([.. texts.Select((t, i) => new KubeadmConfigText($"{i}.yaml", t))], null);
+
+    private static EtcdTopologyException Refused(string errorId, params string[] texts)
+    {
+        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => Read(texts));
+        Assert.Equal(errorId, error.ErrorId);
+        return error;
+    }
+
+    // Topologies of three members whose every value stands in their configurations.
+    private static Gen<EtcdTopology> Topologies(string version, string api)
+    {
+        bool isNew = api == "v1beta4";
+        return
+            from isIPv6 in Gen.Elements(true, false)
+            from ports in Gen.Elements((2379, 2380, 2381), (3379, 3380, 3381), (12379, 2380, 2381))
+            from own in Gen.Elements<string[]>([], ["a.example.com"], ["192.0.2.7", "*.b.example.com"])
+            from common in Gen.Elements<string[]>([], ["etcd.example.com"], ["192.0.2.1", "c.example.com"])
+            from token in Gen.Elements(null, "etcd-cluster-1", "123")
+            from data in Gen.Elements("/var/lib/etcd", "/data/etcd dir", "/0x10/yes")
+            from repository in Gen.Elements(null, "registry.example.com:5000/k8s")
+            from timeout in Gen.Elements(4, 10)
+            from argument in Gen.Elements("", "1e3", "yes", "a: b #c", "two\nlines", "\u00e4")
+            from algorithm in isNew ? Gen.Elements(EtcdKeyAlgorithm.Rsa2048, EtcdKeyAlgorithm.EcdsaP256) : Gen.Constant(EtcdKeyAlgorithm.Rsa2048)
+            from leaf in isNew ? Gen.Elements(8760, 100) : Gen.Constant(8760)
+            from environment in isNew ? Gen.Elements<EtcdEnvironmentVariable[]>([], [new("GOMAXPROCS", "2"), new() { Name = "IP", FieldPath = "status.podIP" }]) : Gen.Constant<EtcdEnvironmentVariable[]>([])
+            let address = isIPv6 ? "fd00:10::" : "10.0.0."
+            select new EtcdTopology
+            {
+                KubernetesVersion = version,
+                KubeadmApiVersion = api,
+                Members =
+                [
+                    new("infra0", address + "6") { ServerCertSans = own },
+                    new("infra1", address + "7") { PeerCertSans = own },
+                    new("infra2", address + "8") { ServerCertSans = ["only-here.example.com"] },
+                ],
+                ClientPort = ports.Item1,
+                PeerPort = ports.Item2,
+                MetricsPort = ports.Item3,
+                ServerCertSans = common,
+                PeerCertSans = common,
+                InitialClusterToken = token,
+                DataDirectory = data,
+                ImageRepository = repository,
+                HealthCheckTimeout = TimeSpan.FromMinutes(timeout),
+                ExtraArgs = argument.Length == 0 ? [] : [new("aa-last", argument), new("max-wals", "7")],
+                KeyAlgorithm = algorithm,
+                CertificateValidity = TimeSpan.FromHours(leaf),
+                ExtraEnvs = environment,
+            };
+    }
+}

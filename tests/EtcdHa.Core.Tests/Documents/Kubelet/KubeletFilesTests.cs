@@ -1,0 +1,144 @@
+using EtcdHa.Core.Documents.Kubelet;
+
+namespace EtcdHa.Core.Tests.Documents.Kubelet;
+
+public sealed class KubeletFilesTests
+{
+    private static readonly KubeletSettings Page = new();
+
+    [Fact]
+    public void The_drop_in_with_the_pages_path_is_the_pages()
+    {
+        var options = new KubeletOptions(ConfigPath: KubeletOptions.PageConfigPath);
+
+        Assert.Equal(
+            "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf\nRestart=always\n",
+            KubeletFiles.DropIn(options, Page));
+        Assert.Equal("/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf", options.DropInPath);
+    }
+
+    [Fact]
+    public void The_configuration_has_the_pages_fields_in_the_pages_order()
+    {
+        const string Text = """
+            apiVersion: kubelet.config.k8s.io/v1beta1
+            kind: KubeletConfiguration
+            authentication:
+              anonymous:
+                enabled: false
+              webhook:
+                enabled: false
+            authorization:
+              mode: AlwaysAllow
+            cgroupDriver: systemd
+            address: 127.0.0.1
+            containerRuntimeEndpoint: unix:///var/run/containerd/containerd.sock
+            staticPodPath: /etc/kubernetes/manifests
+
+            """;
+
+        Assert.Equal(Text, KubeletFiles.Configuration(new KubeletOptions(), Page));
+    }
+
+    [Fact]
+    public void The_default_configuration_lies_where_systemd_does_not_read_it() =>
+        Assert.DoesNotContain(".service.d", new KubeletOptions().ConfigPath, StringComparison.Ordinal);
+
+    [Fact]
+    public void Options_change_what_they_name()
+    {
+        var options = new KubeletOptions("/srv/manifests", "/etc/k let/100%.yaml");
+        KubeletSettings settings = Page with { CgroupDriver = "cgroupfs", ContainerRuntimeEndpoint = "unix:///run/crio/crio.sock" };
+
+        Assert.Contains("/usr/bin/kubelet \"--config=/etc/k let/100%%.yaml\"\n", KubeletFiles.DropIn(options, settings), StringComparison.Ordinal);
+        string configuration = KubeletFiles.Configuration(options, settings);
+        Assert.Contains("\ncgroupDriver: cgroupfs\n", configuration, StringComparison.Ordinal);
+        Assert.Contains("\ncontainerRuntimeEndpoint: unix:///run/crio/crio.sock\n", configuration, StringComparison.Ordinal);
+        Assert.EndsWith("\nstaticPodPath: /srv/manifests\n", configuration, StringComparison.Ordinal);
+    }
+
+    // The page's ExecStart lines of Kubernetes 1.13, 1.15 and 1.23.
+    [Theory]
+    [InlineData("v1.13.12", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true")]
+    [InlineData("v1.15.12", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd")]
+    [InlineData("v1.22.17", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd")]
+    [InlineData("v1.23.17", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd --container-runtime=remote --container-runtime-endpoint=unix:///var/run/containerd/containerd.sock")]
+    [InlineData("v1.26.15", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd --container-runtime=remote --container-runtime-endpoint=unix:///var/run/containerd/containerd.sock")]
+    [InlineData("v1.27.0", "--config=/etc/kubernetes/kubelet-etcd.yaml")]
+    public void The_drop_in_of_each_generation_is_the_pages_where_nothing_is_found_and_nothing_given(string version, string arguments)
+    {
+        var options = new KubeletOptions();
+
+        KubeletSettings settings = KubeletChoice.Decide("infra0", options, version, "v1.36.3", []);
+
+        Assert.Equal($"[Service]\nExecStart=\nExecStart=/usr/bin/kubelet {arguments}\nRestart=always\n", KubeletFiles.DropIn(options, settings));
+        Assert.Contains("no container runtime was found", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void B33_B39_Further_fields_stand_behind_the_pages_in_the_order_of_their_names_and_within_its_own()
+    {
+        const string Setting = """
+            {"volumePluginDir":"/var/lib/kubelet/volumeplugins","failCgroupV1":false,"resolvConf":"","maxPods":20,"cpuCFSQuotaPeriod":"10ms",
+             "authentication":{"x509":{"clientCAFile":"/etc/ca.crt"}},"evictionHard":{"memory.available":"5%"},"allowedUnsafeSysctls":["net.*"],"systemReserved":{}}
+            """;
+
+        string text = KubeletFiles.Configuration(new KubeletOptions(Setting: Setting), Page);
+
+        Assert.Contains("\n  webhook:\n    enabled: false\n  x509:\n    clientCAFile: /etc/ca.crt\nauthorization:\n", text, StringComparison.Ordinal);
+        Assert.EndsWith(
+            """
+            staticPodPath: /etc/kubernetes/manifests
+            allowedUnsafeSysctls: ["net.*"]
+            cpuCFSQuotaPeriod: 10ms
+            evictionHard:
+              memory.available: 5%
+            failCgroupV1: false
+            maxPods: 20
+            resolvConf: ""
+            systemReserved: {}
+            volumePluginDir: /var/lib/kubelet/volumeplugins
+
+            """,
+            text,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"staticPodPath":"/x"}""", "KubeletSettingReserved", "staticPodPath")]
+    [InlineData("""{"StaticPodPath":"/x"}""", "KubeletSettingInvalid", "StaticPodPath")]
+    [InlineData("""{"staticpodpath":"/x"}""", "KubeletSettingReserved", "staticpodpath")]
+    [InlineData("""{"address":"0.0.0.0"}""", "KubeletSettingReserved", "address")]
+    [InlineData("""{"healthzPort":0}""", "KubeletSettingReserved", "healthzPort")]
+    [InlineData("""{"authentication":{"anonymous":{"enabled":true}}}""", "KubeletSettingReserved", "authentication.anonymous.enabled")]
+    [InlineData("""{"authorization":"Webhook"}""", "KubeletSettingReserved", "authorization")]
+    [InlineData("""{"resolvConf":null}""", "KubeletSettingInvalid", "resolvConf")]
+    [InlineData("""{"evictionHard":{"memory.available":null}}""", "KubeletSettingInvalid", "memory.available")]
+    [InlineData("""{"fail cgroup":false}""", "KubeletSettingInvalid", "fail cgroup")]
+    [InlineData("[]", "KubeletSettingInvalid", "[]")]
+    [InlineData("{", "KubeletSettingInvalid", "{")]
+    public void B33_What_the_procedure_depends_on_and_what_is_no_field_is_refused_by_its_name(string setting, string errorId, string name)
+    {
+        EtcdHostException error = Assert.Throws<EtcdHostException>(() => KubeletConfiguration.Check(setting));
+        Assert.Equal((errorId, name), (error.ErrorId, error.Subject));
+    }
+
+    [Fact]
+    public void B33_A_kubelet_with_flags_has_no_place_for_further_fields()
+    {
+        var options = new KubeletOptions(Setting: """{"failSwapOn":false}""");
+        EtcdHostException error = Assert.Throws<EtcdHostException>(() => KubeletChoice.Decide("infra0", options, "v1.26.15", "v1.36.3", []));
+        Assert.Equal("KubeletSettingWithoutFile", error.ErrorId);
+    }
+
+    [Theory]
+    [InlineData("[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true --cgroup-driver=systemd --container-runtime=remote\nRestart=always\n", "")]
+    [InlineData("[Service]\nEnvironment=\"HTTPS_PROXY=http://u:sesame@proxy\" \"MORE=--v=2\"\n# Slice=x --gone=1\nExecStart=\nExecStart=/usr/bin/kubelet --config=/x \\\n  --pod-infra-container-image=registry.example/pause:3.2 --runtime-request-timeout=15m\n", "Environment, --v, --pod-infra-container-image, --runtime-request-timeout")]
+    [InlineData("kind: KubeletConfiguration\ncgroupDriver: cgroupfs\nfailSwapOn: false\nevictionHard:\n  memory.available: 5%\n", "failSwapOn, evictionHard")]
+    public void B40_What_a_file_sets_and_the_new_ones_do_not_is_named_without_its_value(string old, string lost)
+        => Assert.Equal(lost, string.Join(", ", KubeletFiles.Lost(old, new KubeletOptions(), Page)));
+
+    [Fact]
+    public void B40_A_flag_whose_field_is_given_is_not_lost()
+        => Assert.Empty(KubeletFiles.Lost("ExecStart=/usr/bin/kubelet --runtime-request-timeout=15m", new KubeletOptions(Setting: """{"runtimeRequestTimeout":"15m"}"""), Page));
+}

@@ -1,0 +1,76 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+
+namespace EtcdHa.Core.Tests.Documents.Pki;
+
+public sealed class CertificateReviewTests
+{
+    private static readonly PemWithKey Authority = Make.Authority();
+    private static readonly CertificateProfile Server = Make.Profile("etcd/server");
+    private static readonly PemWithKey Leaf = Make.Leaf(Authority, Server);
+
+    [Theory]
+    [InlineData(0, EtcdCertificateState.Ok, EtcdCheckSeverity.Passed, 365)]
+    [InlineData(334, EtcdCertificateState.Ok, EtcdCheckSeverity.Passed, 31)]
+    [InlineData(336, EtcdCertificateState.Expiring, EtcdCheckSeverity.Warning, 29)]
+    [InlineData(359, EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 6)]
+    [InlineData(366, EtcdCertificateState.Expired, EtcdCheckSeverity.Error, -1)]
+    [InlineData(-2, EtcdCertificateState.NotYetValid, EtcdCheckSeverity.Error, 367)]
+    public void A_month_before_its_end_it_is_a_warning_and_a_week_before_an_error(
+        int days, EtcdCertificateState state, EtcdCheckSeverity severity, int left)
+    {
+        EtcdFoundCertificate row = Of(Leaf.Pem, Authority.Pem, Server, Make.Now.AddDays(days).AddMinutes(-1));
+        Assert.Equal((state, severity, left), (row.State, row.Severity, row.DaysLeft));
+    }
+
+    [Fact]
+    public void A_chain_is_followed_through_intermediates_and_ends_at_any_CA_that_is_trusted()
+    {
+        PemWithKey other = Make.Authority();
+        Assert.Equal(EtcdCertificateState.Ok, Of(Leaf.Pem, other.Pem + Authority.Pem, Server).State);
+
+        EtcdFoundCertificate foreign = Of(Leaf.Pem, other.Pem, Server);
+        Assert.Equal((EtcdCertificateState.WrongCa, null), (foreign.State, foreign.AuthoritySha256));
+        Assert.Equal("signed by another CA that is also called 'CN=etcd-ca'", Assert.Single(foreign.Findings).Text);
+
+        using var root = new TestCa();
+        using var intermediate = new TestCa(root);
+        string leaf = intermediate.Issue("infra0", notAfter: Make.Now.AddYears(1)).Certificate + "\n";
+        Assert.Equal(EtcdCertificateState.Ok, Of(leaf + intermediate.Pem, root.Pem, null).State);
+        Assert.Equal(EtcdCertificateState.WrongCa, Of(leaf, root.Pem, null).State);
+    }
+
+    [Fact]
+    public void Names_of_the_topology_that_are_missing_are_told()
+    {
+        EtcdFoundCertificate row = Of(Leaf.Pem, Authority.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
+        Assert.Equal(new EtcdCertificateFinding(EtcdCertificateState.SanMissing, "SAN missing: DNS infra9, IP 10.0.0.15"), Assert.Single(row.Findings));
+    }
+
+    [Fact]
+    public void A_CA_that_ends_before_its_leaf_and_one_beside_another_are_told()
+    {
+        PemWithKey old = Make.Authority(now: Make.Now.AddYears(-10).AddDays(60));
+        Assert.Equal(EtcdCertificateState.CaEndsFirst, Of(Make.Leaf(old, Server).Pem, old.Pem, Server).State);
+
+        EtcdFoundCertificate bundle = Of(Authority.Pem + old.Pem, null, null, name: "etcd/ca");
+        Assert.Equal((EtcdCertificateState.BundleLeftover, 2), (bundle.State, bundle.CertificateCount));
+        Assert.Equal(EtcdCertificateState.WrongCa, Of(Leaf.Pem, null, null, name: "etcd/ca").State);
+    }
+
+    [Fact]
+    public void Of_several_findings_the_gravest_is_the_state_and_what_is_no_certificate_says_nothing_else()
+    {
+        EtcdFoundCertificate row = Of(Leaf.Pem, Make.Authority().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
+        Assert.Equal(EtcdCertificateState.Expired, row.State);
+        Assert.Equal([EtcdCertificateState.Expired, EtcdCertificateState.WrongCa, EtcdCertificateState.SanMissing], row.Findings.Select(f => f.State));
+
+        EtcdFoundCertificate junk = Of("junk", Authority.Pem, Server);
+        Assert.Equal((EtcdCertificateState.Unreadable, null, null), (junk.State, junk.NotAfter, junk.DaysLeft));
+    }
+
+    private static EtcdFoundCertificate Of(
+        string pem, string? authority, CertificateProfile? profile, DateTimeOffset? now = null, string name = "etcd/server")
+        => new CertificateReview(now ?? Make.Now, TimeSpan.FromDays(30)).Of(
+            new() { Topology = Make.Topology(), Source = default, Name = name, Path = "/x" }, pem, authority, profile);
+}

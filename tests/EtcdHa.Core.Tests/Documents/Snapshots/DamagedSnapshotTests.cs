@@ -1,0 +1,116 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using EtcdHa.Core.Documents.Snapshots;
+
+namespace EtcdHa.Core.Tests.Documents.Snapshots;
+
+/// <summary>Whatever a file holds, reading it ends with a finding.</summary>
+public sealed class DamagedSnapshotTests(ITestOutputHelper output)
+{
+    private const int Page = 4096;
+
+    // Of the snapshot that is used here: pages 0 and 1 say what it is, 7 names the buckets, 4 is the branch of the bucket key, 5 is free.
+    private static readonly byte[] Whole = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.30/snapshot.db"));
+
+    [Fact]
+    public void Fault66_A_changed_byte_is_found_wherever_it_is()
+    {
+        byte[] bytes = File.ReadAllBytes(Golden.PathOf("snapshots/small.db"));
+        Assert.Equal(EtcdSnapshotIntegrity.Verified, Read(bytes).Integrity);
+        foreach (int i in Tier.Sample(Enumerable.Range(0, bytes.Length), 31))
+        {
+            bytes[i] ^= 0x10;
+            Assert.Equal(EtcdSnapshotIntegrity.Invalid, Read(bytes).Integrity);
+            bytes[i] ^= 0x10;
+        }
+    }
+
+    [Soak]
+    [Fact]
+    public void Every_changed_byte_is_found() => Fault66_A_changed_byte_is_found_wherever_it_is();
+
+    [Fact]
+    public void Fault67_A_copied_database_is_not_sealed()
+    {
+        EtcdSnapshot read = Read(Whole[..^SHA256.HashSizeInBytes]);
+        Assert.Equal(EtcdSnapshotIntegrity.Unsealed, read.Integrity);
+        Assert.Equal(Read(Whole).DataHash, read.DataHash);
+    }
+
+    [Fact]
+    public void A_meta_page_that_was_cut_off_while_it_was_written_leaves_the_other()
+    {
+        byte[] bytes = Whole[..^SHA256.HashSizeInBytes];
+        bytes[40] ^= 1;
+        Assert.Equal(EtcdSnapshotIntegrity.Unsealed, Read(bytes).Integrity);
+    }
+
+    [Theory]
+    [InlineData(0, EtcdSnapshotFault.NotDatabase)]
+    [InlineData(70, EtcdSnapshotFault.NotDatabase)]
+    [InlineData(3 * Page, EtcdSnapshotFault.Truncated)]
+    [InlineData((9 * Page) + 32, EtcdSnapshotFault.Truncated)]
+    public void Fault31_An_incomplete_file_is_told(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(Whole[..length]).Findings[^1].Fault);
+
+    [Theory]
+    [InlineData((7 * Page) + 0, 9, EtcdSnapshotFault.PageMalformed)] // another page's number
+    [InlineData((7 * Page) + 8, 16, EtcdSnapshotFault.PageMalformed)] // a list of free pages
+    [InlineData((7 * Page) + 10, 0xffff, EtcdSnapshotFault.PageMalformed)] // more elements than room
+    [InlineData((2 * Page) + 12, 1, EtcdSnapshotFault.PageUsedTwice)] // longer than it is
+    [InlineData((7 * Page) + 12, int.MaxValue, EtcdSnapshotFault.PageMalformed)]
+    [InlineData((7 * Page) + 16, 0, EtcdSnapshotFault.NotEtcd)] // a bucket that is none
+    [InlineData((4 * Page) + 16 + 8, 4, EtcdSnapshotFault.PageUsedTwice)] // a branch that leads to itself
+    [InlineData((4 * Page) + 16 + 8, 99, EtcdSnapshotFault.PageOutOfRange)]
+    [InlineData((4 * Page) + 16 + 4, 5000, EtcdSnapshotFault.PageMalformed)] // a key that is longer than the page
+    public void Fault31_Damage_under_a_good_seal_is_told(int position, int value, EtcdSnapshotFault fault)
+    {
+        byte[] bytes = [.. Whole];
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(position), value);
+        EtcdSnapshot read = Read(Seal(bytes));
+        output.WriteLine(string.Join("; ", read.Findings));
+        Assert.Equal([fault], read.Findings.Select(f => f.Fault));
+    }
+
+    [Fact]
+    public void Fault31_Any_bytes_end_with_a_finding() => ReadDamaged(seed: 20261126, count: 500);
+
+    [Soak]
+    [Fact]
+    public void New_random_damage_ends_with_a_finding() => ReadDamaged(Random.Shared.Next(), count: 20_000);
+
+    private void ReadDamaged(int seed, int count)
+    {
+        output.WriteLine($"seed {seed}");
+        var random = new Random(seed);
+        Dictionary<string, int> found = [];
+        for (int n = 0; n < count; n++)
+        {
+            byte[] bytes = [.. Whole];
+            for (int i = random.Next(1, 8); i > 0; i--)
+            {
+                // Most often where a page says what it holds.
+                int position = (random.Next(10) * Page) + random.Next(random.Next(2) == 0 ? 64 : Page - 8);
+                BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(position), random.Next(3) switch
+                {
+                    0 => random.Next(12),
+                    1 => random.NextInt64(),
+                    _ => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(position)) ^ (1L << random.Next(64)),
+                });
+            }
+
+            string what = string.Join(", ", Read(Seal(bytes)).Findings.Select(f => f.Fault));
+            found[what] = found.GetValueOrDefault(what) + 1;
+        }
+
+        output.WriteLine(string.Join('\n', found));
+        Assert.True(found.Count > 5);
+    }
+
+    private static EtcdSnapshot Read(byte[] bytes) => SnapshotReader.Read(new MemoryStream(bytes), "/snapshot.db", default);
+
+    private static byte[] Seal(byte[] bytes)
+    {
+        SHA256.HashData(bytes.AsSpan(..^SHA256.HashSizeInBytes), bytes.AsSpan(^SHA256.HashSizeInBytes..));
+        return bytes;
+    }
+}

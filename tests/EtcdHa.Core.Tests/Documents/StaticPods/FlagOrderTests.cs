@@ -1,0 +1,129 @@
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Documents.StaticPods;
+
+/// <summary>The order of different flags means nothing to etcd. The order of one flag's values does, because the last value wins.</summary>
+public sealed class FlagOrderTests
+{
+    private static readonly EtcdTopology Topology = Samples.Page() with
+    {
+        ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("log-level", "warn"), new("log-level", "debug")],
+    };
+
+    private static readonly string Desired = EtcdManifest.Write(Topology, Topology.Members[0]);
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 8)];
+
+    [Theory]
+    [InlineData("v1.31.14", true)]
+    [InlineData("v1.32.11", true)]
+    [InlineData("v1.32.12", false)]
+    [InlineData("v1.33.7", true)]
+    [InlineData("v1.33.8", false)]
+    [InlineData("v1.34.3", true)]
+    [InlineData("v1.34.4", false)]
+    [InlineData("v1.35.0", true)]
+    [InlineData("v1.35.1", false)]
+    [InlineData("v1.36.0", false)]
+    public void The_patch_release_decides_whether_all_flags_are_sorted(string version, bool isSorted)
+    {
+        EtcdTopology topology = Samples.Page(version);
+        string[] names = [.. FoundPod.Read(EtcdManifest.Write(topology, topology.Members[0]))!.Flags.Select(f => f.Name)];
+
+        Assert.Equal(isSorted, names.SequenceEqual(names.Order(StringComparer.Ordinal)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_manifest_with_its_flags_in_another_order_is_kept(int seed)
+    {
+        string found = Reordered(Desired, seed);
+        string joined = found.Replace("state=new", "state=existing", StringComparison.Ordinal);
+        string grown = joined.Replace(",infra2=https://10.0.0.8:2380", "", StringComparison.Ordinal);
+
+        Assert.NotEqual(Desired, found);
+        Assert.Equal(found, FoundingFlags.Keep(Topology, Desired, found));
+        Assert.Equal(joined, FoundingFlags.Keep(Topology, Desired, joined));
+        Assert.Equal(grown, FoundingFlags.Keep(Topology with { ClusterId = "beef" }, Desired, grown));
+        Assert.Equal(Desired, FoundingFlags.Keep(Topology, Desired, grown));
+        Assert.True(FoundingFlags.DifferAtMost(Desired, grown));
+    }
+
+    [Fact]
+    public void A_quoted_flag_that_spans_lines_moves_as_a_whole()
+    {
+        EtcdTopology topology = Samples.Page("v1.34.4") with
+        {
+            ExtraArgs = [new("cors", "a: " + string.Join(' ', Enumerable.Repeat("word", 40))), new("host-whitelist", "one\n\ntwo")],
+        };
+        string sorted = EtcdManifest.Write(topology with { KubernetesVersion = "v1.34.3" }, topology.Members[0]);
+
+        Assert.Equal(sorted, FoundingFlags.Keep(topology, EtcdManifest.Write(topology, topology.Members[0]), sorted));
+    }
+
+    [Theory]
+    [InlineData("--log-level=warn\n    - --log-level=debug", "--log-level=debug\n    - --log-level=warn")]
+    [InlineData("    - --log-level=warn\n", "")]
+    [InlineData("    - --log-level=warn\n", "    - --log-level=warn\n    - --log-level=warn\n")]
+    [InlineData("--snapshot-count=10000", "--snapshot-count=5")]
+    [InlineData("    - --snapshot-count=10000\n", "    - --snapshot-count=10000\n    - --enable-pprof\n")]
+    [InlineData("hostNetwork: true", "hostNetwork: false")]
+    public void Any_other_difference_replaces_the_manifest_in_kubeadms_order(string old, string changed)
+    {
+        string found = Reordered(Desired.Replace(old, changed, StringComparison.Ordinal), 0);
+
+        Assert.Equal(Desired, FoundingFlags.Keep(Topology, Desired, found));
+        Assert.False(FoundingFlags.DifferAtMost(Desired, found));
+    }
+
+    [Fact]
+    public void Removing_a_comment_keeps_the_order_so_that_etcd_does_not_restart()
+    {
+        string found = Reordered(Desired, 1);
+
+        Assert.Equal(found, FoundingFlags.Keep(Topology, Desired, "# edited\n" + found));
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void The_order_does_not_change_what_is_imported(int seed)
+    {
+        FoundMember[] members = ManifestImportTests.Members(Desired);
+        FoundMember[] reordered = [.. members.Select((m, i) => m with { Manifest = Reordered(m.Manifest, seed + i) })];
+
+        Assert.Equal(Imported(members), Imported(reordered));
+
+        static string Imported(FoundMember[] members)
+        {
+            EtcdTopology topology = ManifestImport.Read(members, new() { ConfiguredVersion = "v1.36.3" }).Topology;
+            return TopologyFile.Write(topology with { ExtraArgs = [.. topology.ExtraArgs.OrderBy(a => a.Name, StringComparer.Ordinal)] });
+        }
+    }
+
+    [Theory]
+    [InlineData("v1.34.3", "v1.34.9")]
+    [InlineData("v1.34.9", "v1.34.3")]
+    public void Import_keeps_the_configured_version_when_another_patch_release_wrote_the_manifests(string configured, string writer)
+    {
+        EtcdTopology written = Samples.Page(writer);
+        FoundMember[] members = ManifestImportTests.Members(EtcdManifest.Write(written, written.Members[0]));
+
+        EtcdTopology topology = ManifestImport.Read(members, new() { ConfiguredVersion = configured }).Topology;
+
+        Assert.Equal(configured, topology.KubernetesVersion);
+        Assert.Empty(topology.ExtraArgs);
+    }
+
+    /// <summary>The manifest with its flags sorted by name (seed 0) or shuffled. The values of a repeated flag keep their order.</summary>
+    internal static string Reordered(string manifest, int seed)
+    {
+        static bool IsFlag(string line) => line.StartsWith("    - --", StringComparison.Ordinal);
+        string[] lines = manifest.Split('\n');
+        IGrouping<string, string>[] flags = [.. lines.Where(IsFlag).GroupBy(line => line.Split('=')[0]).OrderBy(g => g.Key, StringComparer.Ordinal)];
+        new Random(seed).Shuffle(seed == 0 ? [] : flags);
+        var next = new Queue<string>(flags.SelectMany(g => g));
+        return string.Join('\n', lines.Select(line => IsFlag(line) ? next.Dequeue() : line));
+    }
+}

@@ -1,0 +1,183 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Documents.StaticPods;
+
+/// <summary>Every manifest in the golden folder as that of a running cluster: the topology made of it writes it again.</summary>
+public sealed class ManifestImportTests
+{
+    /// <summary>Manifests of kubeadm's own defaults: an etcd beside its API server, which also listens on loopback and names no state.</summary>
+    private static readonly string[] OnlyInStackedOnes = ["--initial-cluster-state", "--listen-client-urls"];
+
+    // One is called by a name that is not in its initial-cluster: no etcd runs with it.
+    private static readonly string[] All =
+    [
+        .. GoldenCase.WithManifest.Where(f => f != "kubeadm-1.36.3/extra-args-dup").Select(f => f + "/etcd.yaml"),
+        .. GoldenManifestTests.Public.Select(f => "public/" + f.Data),
+    ];
+
+    public static TheoryData<string> OfPage => [.. All.Where(IsOfPage)];
+
+    public static TheoryData<string> OfDefaults => [.. All.Where(f => !IsOfPage(f) && !IsUnfit(f))];
+
+    public static TheoryData<string> Unfit => [.. All.Where(IsUnfit)];
+
+    [Theory]
+    [MemberData(nameof(OfPage))]
+    public void A_cluster_of_the_pages_configuration_is_imported_without_a_loss(string file)
+    {
+        FoundMember[] members = Members(Golden.Text(file));
+
+        EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
+
+        Assert.Equal(3, members.Length);
+        Assert.All(members, m => Assert.Equal(m.Manifest, Written(topology, m)));
+    }
+
+    [Theory]
+    [MemberData(nameof(OfDefaults))]
+    public void One_of_kubeadms_defaults_differs_in_what_the_page_sets_and_in_nothing_else(string file)
+    {
+        FoundMember member = Assert.Single(Members(Golden.Text(file)));
+
+        EtcdTopology topology = ManifestImport.Read([member], new()).Topology;
+
+        Assert.Equal(OnlyInStackedOnes, ManifestDifference.Between(Written(topology, member), member.Manifest)!.Select(d => d.Name));
+        Assert.Equal(Sorted(member.Manifest), Sorted(Written(topology, member)));
+    }
+
+    // An image of 3.5 with the flags of 3.6, flags that were made up to see what kubeadm does with them.
+    [Theory]
+    [MemberData(nameof(Unfit))]
+    public void One_with_which_no_etcd_starts_is_refused(string file)
+    {
+        var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(Members(Golden.Text(file)), new()));
+
+        Assert.Contains(refusal.ErrorId, new[] { "ExtraArgUnknownToEtcd", "ExtraArgNamedTwice", "ImageTagIncompatible" });
+    }
+
+    [Theory]
+    [InlineData(null, null, null, "v1.33.13")]
+    [InlineData(null, null, "v1.32.11", "v1.32.11")]
+    [InlineData(null, null, "v1.32.3", "v1.32.13")]
+    [InlineData(null, "v1.32.10", "v1.33.7", "v1.32.10")]
+    [InlineData("v1.33.6", "v1.32.10", "v1.32.10", "v1.33.6")]
+    public void Of_versions_with_the_same_manifest_the_one_asked_for_then_the_configurations_then_the_kubelets_is_taken(
+        string? given, string? configured, string? kubelet, string expected)
+    {
+        FoundSettings settings = new() { KubernetesVersion = given, ConfiguredVersion = configured, KubeletVersion = kubelet };
+
+        EtcdTopology topology = ManifestImport.Read(Members(Golden.Text("kubeadm-1.32.13/infra0/etcd.yaml")), settings).Topology;
+
+        Assert.Equal((expected, null), (topology.KubernetesVersion, topology.ImageTag));
+    }
+
+    [Fact]
+    public void What_members_have_of_their_own_stays_theirs()
+    {
+        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        FoundMember With(FoundMember member, string more) => member with
+        {
+            Manifest = member.Manifest.Replace("    image: ", more + "    image: ", StringComparison.Ordinal),
+            ServerCertSans = [member.Name, "localhost", "127.0.0.1", "::1", "etcd.example.com", .. member == members[1] ? ["infra1.example.com"] : Array.Empty<string>()],
+            PeerCertSans = [member.Name, "etcd.example.com"],
+        };
+        members = [With(members[0], "    - --quota-backend-bytes=8589934592\n"), With(members[1], "    - --quota-backend-bytes=8589934592\n    - --log-level=debug\n"), With(members[2], "    - --quota-backend-bytes=8589934592\n")];
+
+        EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
+
+        Assert.Equal(["quota-backend-bytes=8589934592"], topology.ExtraArgs.Select(a => $"{a}"));
+        Assert.Equal([[], ["log-level=debug"], []], topology.Members.Select(m => m.ExtraArgs.Select(a => $"{a}")));
+        Assert.Equal(["etcd.example.com"], topology.ServerCertSans);
+        Assert.Equal(["etcd.example.com"], topology.PeerCertSans);
+        Assert.Equal([[], ["infra1.example.com"], []], topology.Members.Select(m => m.ServerCertSans));
+        Assert.All(members, m => Assert.Equal(m.Manifest, Written(topology, m)));
+    }
+
+    [Theory]
+    [InlineData(" --name=infra0\n", " --name\n    - infra0\n")]
+    [InlineData(" --name=infra0\n", " -name=infra0\n")]
+    [InlineData("        memory: 100Mi\n", "        memory: 2Gi\n")]
+    [InlineData("    component: etcd\n", "    component: etcd\n    team: storage\n")]
+    [InlineData("initial-cluster-state=new", "initial-cluster-state=existing")]
+    [InlineData(",infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380", "")]
+    [InlineData("--listen-client-urls=https://10.0.0.6:2379", "--listen-client-urls=https://0.0.0.0:2379")]
+    public void A_manifest_in_another_hand_gives_the_same_topology(string theirs, string other)
+    {
+        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
+        string changed = members[0].Manifest.Replace(theirs, other, StringComparison.Ordinal);
+        Assert.NotEqual(members[0].Manifest, changed);
+
+        EtcdTopology topology = ManifestImport.Read([members[0] with { Manifest = changed }, .. members.Skip(1)], new()).Topology;
+
+        Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(topology));
+    }
+
+    [Fact]
+    public void Variables_in_the_place_of_flags_are_flags_and_the_others_stay()
+    {
+        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        string manifest = members[0].Manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
+            "    image: ", "    env:\n    - name: ETCD_DATA_DIR\n      value: /srv/etcd\n    - name: ETCD_LOG_LEVEL\n      value: debug\n    image: ", StringComparison.Ordinal);
+        members = [.. members.Select(m => m with { Manifest = manifest, Settings = EtcdCommandLine.Read([], ["ETCD_DATA_DIR=/srv/etcd"], []) })];
+
+        EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
+
+        Assert.Equal("/srv/etcd", topology.DataDirectory);
+        Assert.Equal(["ETCD_LOG_LEVEL=debug"], topology.ExtraEnvs.Select(e => $"{e}"));
+    }
+
+    [Fact]
+    public void Of_a_configuration_file_who_and_where_a_member_is_is_taken_over_and_the_rest_is_told()
+    {
+        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
+        string manifest = Regex.Replace(members[0].Manifest, "(    - --.*\n)+", "    - --config-file=/etc/etcd/etcd.conf.yaml\n");
+        EtcdCommandLine settings = EtcdCommandLine.Read(["--config-file=/etc/etcd/etcd.conf.yaml"], [], ["data-dir: /var/lib/etcd", "listen-peer-urls: https://10.0.0.6:2380"]);
+
+        ValidatedTopology read = ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
+
+        Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(read.Topology));
+        Assert.StartsWith("infra0: etcd has its settings from /etc/etcd/etcd.conf.yaml.", read.Warnings[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("image: registry.k8s.io/etcd:3.6.8-0", "image: registry.k8s.io/etcd@sha256:0", "image")]
+    [InlineData("  - command:\n", "  - commands:\n", "manifest")]
+    public void What_no_topology_can_say_is_refused_and_named(string theirs, string other, string what)
+    {
+        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        members[0] = members[0] with { Manifest = members[0].Manifest.Replace(theirs, other, StringComparison.Ordinal) };
+
+        var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(members, new()));
+
+        Assert.Equal("KubeadmConfigNotTopology", refusal.ErrorId);
+        Assert.Contains($"infra0: {what} is ", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static bool IsOfPage(string file) => Golden.Text(file).Contains("--initial-cluster-state=", StringComparison.Ordinal);
+
+    private static bool IsUnfit(string file) => file.Contains("extra-args-dup", StringComparison.Ordinal) || file.Contains("image-etcd", StringComparison.Ordinal);
+
+    private static string Written(EtcdTopology topology, FoundMember member)
+        => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
+
+    // Since 1.32 the page's arguments stand behind the others.
+    private static IEnumerable<string> Sorted(string manifest)
+        => manifest.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !OnlyInStackedOnes.Any(flag => line.Contains(flag + "=", StringComparison.Ordinal))).Order(StringComparer.Ordinal);
+
+    /// <summary>etcd's list, and for each other member the manifest that its host would have.</summary>
+    internal static FoundMember[] Members(string manifest)
+    {
+        string Flag(string name) => Regex.Match(manifest, $"- --{name}=(.*)").Groups[1].Value;
+        (string Name, string Url)[] cluster = [.. Flag("initial-cluster").Split(',').Select(m => m.Split('=', 2)).Select(m => (m[0], m[1]))];
+        string own = Flag("initial-advertise-peer-urls");
+        return [.. cluster.Select(m => new FoundMember(m.Name, m.Name, [m.Url], [m.Url.Replace("2380", "2379", StringComparison.Ordinal)], m.Url == own ? manifest : Of(m.Name, m.Url)))];
+
+        string Of(string name, string url) => Regex.Replace(
+            manifest.Replace($"--name={Flag("name")}", $"--name={name}", StringComparison.Ordinal), "(?m)^(?!.*initial-cluster=).*$",
+            line => line.Value.Replace(own[..own.LastIndexOf(':')], url[..url.LastIndexOf(':')], StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,124 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Engine;
+
+/// <summary>Members as healthy as told, by name.</summary>
+internal sealed record FakeHealth : IClusterHealth
+{
+    /// <summary>How a member is at a question, counted from 0.</summary>
+    public Func<int, EtcdMember, bool> IsHealthy { get; init; } = (_, _) => true;
+
+    /// <summary>Whether a member's endpoint answers at all.</summary>
+    public Func<EtcdMember, bool> Answers { get; init; } = _ => true;
+
+    /// <summary>What an endpoint says in the place of its member's own answer.</summary>
+    public Func<EtcdEndpointHealth, EtcdEndpointHealth> Says { get; init; } = row => row;
+
+    /// <summary>Who leads when a member is asked to; null: it does not take the leadership in time.</summary>
+    public Func<string, string?> Moves { get; init; } = to => to;
+
+    /// <summary>What answers at a client URL of the cluster's own list; null: nothing.</summary>
+    public EtcdEndpointHealth? Listed { get; init; }
+
+    /// <summary>The alarms that are raised when they are asked for.</summary>
+    public Func<string[]> Alarms { get; init; } = () => [];
+
+    /// <summary>The version that the cluster works as; null: no member tells it.</summary>
+    public string? ClusterVersion { get; init; }
+
+    /// <summary>Who leads; changes when leadership is moved.</summary>
+    public string Leader { get; set; } = "infra0";
+
+    public int Questions { get; private set; }
+
+    /// <summary>The members as the cluster names them; null: those of the topology.</summary>
+    public IReadOnlyList<EtcdClusterMember>? Members { get; set; }
+
+    /// <summary>What becomes of a change of the members.</summary>
+    public Action<MemberChange> Change { get; init; } = _ => throw new NotSupportedException();
+
+    /// <summary>The members' hashes, by revision.</summary>
+    public Func<EtcdMember, long, EtcdDataHash> Hash { get; init; } = (_, _) => new(1, 0, 1);
+
+    /// <summary>Streams a member's data.</summary>
+    public Func<Stream, Task> Snapshot { get; init; } = _ => throw new NotSupportedException();
+
+    /// <summary>How large each member's database is.</summary>
+    public long DbSize { get; init; } = 1000;
+
+    /// <summary>What a member does with its data when it is asked to.</summary>
+    public Func<EtcdMember, string, Task> Care { get; init; } = (_, what) => throw new NotSupportedException(what);
+
+    public Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        int question = Questions++;
+        return Task.FromResult<IReadOnlyList<EtcdEndpointHealth>>([.. topology.Members.Select((m, i) => Row(topology, m, i, IsHealthy(question, m)))
+            .Select(row => Answers(row.Member!) ? Says(row) : Silent(row))]);
+    }
+
+    public Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken)
+        => Task.FromResult(Listed
+            ?? new EtcdEndpointHealth { Endpoint = listed.ClientUrls[0], Healthy = false, Took = default, Error = "connection timed out" });
+
+    public Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+        => Task.FromResult<IReadOnlyList<EtcdClusterMember>?>(
+            Members ?? [.. topology.Members.Select((m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))]);
+
+    public Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken)
+    {
+        Leader = Moves(topology.Members[int.Parse(targetId, CultureInfo.InvariantCulture)].Name)
+            ?? throw new EtcdClusterException("EtcdLeaderNotMoved", leader, "timed out");
+        return Task.CompletedTask;
+    }
+
+    public Task ChangeMembersAsync(EtcdTopology topology, EtcdMember speaker, MemberChange change, CancellationToken cancellationToken)
+    {
+        Change(change);
+        return Task.CompletedTask;
+    }
+
+    public Task<EtcdDataHash> HashAsync(EtcdTopology topology, EtcdMember member, long revision, CancellationToken cancellationToken)
+        => Task.FromResult(Hash(member, revision));
+
+    public Task<string?> ClusterVersionAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+        => Task.FromResult(ClusterVersion);
+
+    public Task SaveSnapshotAsync(
+        EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken)
+        => Snapshot(destination);
+
+    public Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
+        => Care(member, call.What).ContinueWith(_ => default(T)!, TaskScheduler.Default);
+
+    private static EtcdEndpointHealth Silent(EtcdEndpointHealth row)
+        => new() { Endpoint = row.Endpoint, Topology = row.Topology, Member = row.Member, Healthy = false, Took = default, Error = "timed out" };
+
+    private EtcdEndpointHealth Row(EtcdTopology topology, EtcdMember member, int number, bool isHealthy) => new()
+    {
+        Endpoint = member.ClientUrl(topology),
+        Topology = topology,
+        Member = member,
+        Healthy = isHealthy,
+        HasQuorum = isHealthy,
+        Took = default,
+        MemberId = $"{number}",
+        ClusterId = "c",
+        IsLeader = member.Name == Leader,
+        LeaderId = $"{topology.Members.ToList().FindIndex(m => m.Name == Leader)}",
+        RaftTerm = 2,
+        DbSize = DbSize,
+        Alarms = Alarms(),
+        Error = isHealthy ? "" : "down",
+    };
+}
+
+/// <summary>A clock on which one second passes with each health query, and no time passes otherwise.</summary>
+internal sealed class QuestionClock(FakeHealth health) : TimeProvider
+{
+    public override long TimestampFrequency => 1;
+
+    public override long GetTimestamp() => health.Questions;
+}

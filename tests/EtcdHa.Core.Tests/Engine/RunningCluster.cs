@@ -1,0 +1,337 @@
+using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.CaRotation;
+using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Staging;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Engine;
+
+/// <summary>Real etcds on the page's paths, each on its own host, with the staging folder they were built from.</summary>
+internal sealed class RunningCluster : IAsyncDisposable
+{
+    public const string Pki = "/etc/kubernetes/pki/";
+
+    private readonly TemporaryFolder _files = new();
+    private readonly List<TestHost> _hosts = [];
+    private readonly List<HostProcess> _etcds = [];
+
+    private readonly string? _peerHost;
+    private readonly string[] _arguments;
+    private readonly CancellationTokenSource _ending = new();
+    private Task _kubelets = Task.CompletedTask;
+
+    private RunningCluster(int size, string? peerHost, string[] arguments)
+    {
+        _peerHost = peerHost;
+        _arguments = arguments;
+        string net = $"127.{Random.Shared.Next(16, 250)}.{Random.Shared.Next(0, 250)}";
+        Topology = Make.Topology(members: [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}"))]) with
+        {
+            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            PeerCertSans = peerHost is null ? [] : [peerHost],
+        };
+    }
+
+    public EtcdTopology Topology { get; set; }
+    public string StagingPath => _files["staging"];
+    public StagingFolder Folder => new(StagingPath);
+    public List<string> Warnings { get; } = [];
+    public Dictionary<string, Exception> Failures { get; } = [];
+    public TestHost this[int member] => _hosts[member];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <param name="size">How many members.</param>
+    /// <param name="peerHost">A name that every peer's certificate must have; null: none.</param>
+    /// <param name="arguments">More for every etcd.</param>
+    public static async Task<RunningCluster> StartAsync(int size = 3, string? peerHost = null, params string[] arguments)
+    {
+        Tier.RequireIntegration();
+        Assert.SkipWhen(TestEtcdCluster.EtcdPath is null, "No etcd found: put it on PATH or name it in ETCDHA_TEST_ETCD.");
+        var cluster = new RunningCluster(size, peerHost, arguments);
+        await cluster.Folder.Authority.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow.AddDays(-2), Token);
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddDays(-1));
+            TestHost host = await TestHost.CreateAsync();
+            cluster._hosts.Add(host);
+            cluster.CopyTo(member);
+            cluster._etcds.Add(cluster.Start(host, member));
+        }
+
+        await cluster.RequireHealthyAsync();
+        return cluster;
+    }
+
+    /// <summary>Makes a member's certificates in the staging folder, valid from that time on.</summary>
+    public Task StageAsync(EtcdMember member, DateTimeOffset now)
+        => Folder.Certificates(Topology, member, now).EnsureAsync(CertificateReplacement.All, Token);
+
+    /// <summary>Brings a member's staged files to its host, behind the module's back.</summary>
+    public void CopyTo(EtcdMember member)
+    {
+        foreach (string file in KubeadmCertificates.FilesOf(includeCaKey: false))
+        {
+            _hosts[IndexOf(member)].Write(Pki + file, File.ReadAllText(Folder.HostFilePath(member, file)), file.EndsWith(".key", StringComparison.Ordinal) ? "600" : "644");
+        }
+    }
+
+    /// <summary>Serial number of a certificate on a member's host.</summary>
+    public string SerialOf(int member, string name) => CertificateDocument.TryRead(_hosts[member].Read($"{Pki}{name}.crt"), out _)!.SerialNumber;
+
+    public bool IsSameProcess(int member) => !_etcds[member].HasExited;
+
+    /// <summary>Sends a member's etcd a signal: STOP makes it as good as dead, CONT brings it back.</summary>
+    public void Signal(int member, string signal) => _etcds[member].Signal(signal);
+
+    /// <summary>Renews as the cmdlet does; errors are in <see cref="Failures"/>.</summary>
+    public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(
+        TimeSpan? within = null, IReadOnlyList<string>? names = null, RenewalSettings? settings = null, int? only = null)
+    {
+        Failures.Clear();
+        Warnings.Clear();
+        List<EtcdCertificateRenewal> rows = [];
+        await using ClusterHosts hosts = Connections();
+        using CertificateRenewal renewal = Renewal(hosts, settings);
+        RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
+        EtcdMember[] members = [.. Topology.Members.Where((_, i) => only is null || i == only)];
+        IReadOnlyList<MemberRenewal> found = await renewal.LookAsync(members, names ?? KubeadmCertificates.LeafNames, within, events, Token);
+        if (found.Count == members.Length)
+        {
+            hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificate", DateTimeOffset.UtcNow).RunId));
+            await renewal.RenewAllAsync([.. found.Where(r => r.Names.Count > 0)], rows.Add, events, Token);
+        }
+
+        return rows;
+    }
+
+    /// <summary>Looks at the first member.</summary>
+    public async Task<MemberRenewal> LookAsync()
+    {
+        await using ClusterHosts hosts = Connections();
+        using CertificateRenewal renewal = Renewal(hosts);
+        return Assert.Single(await renewal.LookAsync([Topology.Members[0]], KubeadmCertificates.LeafNames, null, RunEvents.Silent, Token));
+    }
+
+    /// <summary>Restarts the first member as Restart-EtcdMember does.</summary>
+    public async Task RestartAsync()
+    {
+        await using ClusterHosts hosts = Connections();
+        var governor = new Governor(Topology, hosts, new FakeHealth(), new GovernorSettings(), OperationLog.Silent, TimeProvider.System);
+        EtcdMember member = Topology.Members[0];
+        await MemberRestart.RunAsync(governor, await hosts.OpenAsync(member, Token), Topology, member, Token);
+    }
+
+    /// <summary>Looks after the running cluster as the cmdlets do.</summary>
+    public async Task CareAsync(Func<ClusterHosts, ClusterHealth, Governor, RunEvents, Task> care)
+    {
+        Failures.Clear();
+        await using ClusterHosts hosts = Connections();
+        await using var health = new ClusterHealth(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
+        hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Optimize-EtcdDatabase", DateTimeOffset.UtcNow).RunId));
+        var settings = new GovernorSettings { Steady = TimeSpan.FromSeconds(1), Health = TimeSpan.FromSeconds(20) };
+        var governor = new Governor(Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
+        await care(hosts, health, governor, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
+    }
+
+    /// <summary>Changes a value in a member's database while it is stopped, as a bad disk does.</summary>
+    public async Task CorruptAsync(int member, string value, string other)
+    {
+        string path = _hosts[member]["/var/lib/etcd/member/snap/db"];
+        byte[] wanted = Encoding.UTF8.GetBytes(value);
+        while (TestHost.Run("grep", "-qa", value, path) != 0)
+        {
+            await Task.Delay(100, Token);
+        }
+
+        _etcds[member].Dispose();
+        byte[] data = await File.ReadAllBytesAsync(path, Token);
+        while (data.AsSpan().IndexOf(wanted) is var at and >= 0)
+        {
+            Encoding.UTF8.GetBytes(other).CopyTo(data, at);
+        }
+
+        await File.WriteAllBytesAsync(path, data, Token);
+        _etcds[member] = Start(_hosts[member], Topology.Members[member]);
+    }
+
+    /// <summary>The members restart with a CA that ended yesterday, and let nobody in.</summary>
+    public async Task EndAuthorityAsync()
+    {
+        DateTimeOffset then = DateTimeOffset.UtcNow.AddDays(-1);
+        Directory.Delete(StagingPath, recursive: true);
+        await Folder.Authority.EnsureAsync(Topology with { CaCertificateValidity = TimeSpan.FromHours(1) }, then, Token);
+        foreach (EtcdMember member in Topology.Members)
+        {
+            await StageAsync(member, then);
+            CopyTo(member);
+            _hosts[IndexOf(member)].Write(MemberSteps.ManifestPath, EtcdManifest.Write(Topology, member), "600");
+        }
+
+        _etcds.ForEach(etcd => etcd.Kill());
+        _kubelets = Task.WhenAll(Enumerable.Range(0, _hosts.Count).Select(RunKubeletAsync));
+    }
+
+    /// <summary>Replaces the CA as the cmdlet does.</summary>
+    /// <param name="record">Called when the rotation is recorded on the hosts.</param>
+    public async Task<IReadOnlyList<EtcdAuthorityUpdate>> RotateAsync(Func<CancellationToken, Task>? record = null)
+    {
+        List<EtcdAuthorityUpdate> rows = [];
+        await using ClusterHosts hosts = Connections();
+        using CertificateRenewal renewal = Renewal(hosts);
+        await using var health = new ClusterHealth(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
+        hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificateAuthority", DateTimeOffset.UtcNow).RunId));
+        var governor = new Governor(Topology, hosts, health, new GovernorSettings(), OperationLog.Silent, TimeProvider.System);
+        RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
+        var rotation = new AuthorityRotation(
+            Topology, StagingPath, hosts, health, governor, renewal, [], new RotationSettings(), events, rows.Add, TimeProvider.System)
+        {
+            Record = record ?? (_ => Task.CompletedTask),
+        };
+        await rotation.IsOverAsync(Token);
+        await rotation.RunAsync([EtcdAuthorityPass.Trust, EtcdAuthorityPass.Leaves, EtcdAuthorityPass.Drop], Token);
+        return rows;
+    }
+
+    /// <summary>Makes keys and requests for a member.</summary>
+    public async Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal found)
+    {
+        await using ClusterHosts hosts = Connections();
+        using CertificateRenewal renewal = Renewal(hosts);
+        return await renewal.RequestAsync(found, Token);
+    }
+
+    /// <summary>Signs a member's requests as whoever holds the CA's key does, and imports what was signed.</summary>
+    public void Sign(EtcdMember member, string authorityKey)
+    {
+        File.WriteAllText(_files["ca.key"], authorityKey);
+        foreach (string name in KubeadmCertificates.LeafNames)
+        {
+            string signed = _files["signed.crt"];
+            Assert.Equal(0, TestHost.Run(
+                "openssl", "x509", "-req", "-in", Folder.RequestPath(member, name), "-CA", Folder.AuthorityCertificatePath, "-CAkey", _files["ca.key"],
+                "-days", "365", "-copy_extensions", "copy", "-out", signed));
+            new SignedCertificates(Folder, Topology, signed, DateTimeOffset.UtcNow).Import([member], force: false);
+        }
+    }
+
+    private CertificateRenewal Renewal(ClusterHosts hosts, RenewalSettings? settings = null) => new(
+        Topology, StagingPath, hosts, new ServedCertificates(new Connector(this), directFirst: true), Probe(),
+        settings ?? new RenewalSettings { HealthTime = TimeSpan.FromSeconds(60) }, new OperationLog(_ => { }, Warnings.Add), TimeProvider.System);
+
+    private ClusterHosts Connections() => new(
+        new Connector(this),
+        member => new ResolvedSshTarget(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30)));
+
+    /// <param name="authorityKey">The CA's key where the staging folder does not have it.</param>
+    public async Task RequireHealthyAsync(string? authorityKey = null)
+    {
+        IReadOnlyList<EtcdEndpointHealth> rows = await WaitAsync(rows => rows.All(r => r.Healthy), authorityKey);
+        Assert.All(rows, row => Assert.True(row.Healthy, $"{row.Member}: {row.Error}"));
+    }
+
+    /// <summary>Asks until the members are as wanted.</summary>
+    public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
+        Func<IReadOnlyList<EtcdEndpointHealth>, bool> wanted, string? authorityKey = null)
+    {
+        using EtcdClientCredentials client = Client(authorityKey ?? File.ReadAllText(Folder.AuthorityKeyPath));
+        using var limit = new CancellationTokenSource(HangGuard.Limit);
+        IReadOnlyList<EtcdEndpointHealth> rows;
+        do
+        {
+            await Task.Delay(100, Token);
+            rows = await Probe().CheckAllAsync(Topology, new EtcdAccess(client, TimeSpan.FromSeconds(5)), Token);
+        }
+        while (!wanted(rows) && !limit.IsCancellationRequested);
+        return rows;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        await _kubelets;
+        _ending.Dispose();
+        _etcds.ForEach(etcd => etcd.Dispose());
+        foreach (TestHost host in _hosts)
+        {
+            await host.DisposeAsync();
+        }
+
+        _files.Dispose();
+    }
+
+    private EtcdClientCredentials Client(string authorityKey)
+    {
+        using IssuingAuthority issuer = IssuingAuthority.Read(File.ReadAllText(Folder.AuthorityCertificatePath), Encoding.UTF8.GetBytes(authorityKey));
+        CertificateProfile profile = KubeadmCertificates.LeafOf(Topology, Topology.Members[0], KubeadmCertificates.HealthcheckClientName);
+        using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
+        return new EtcdClientCredentials(File.ReadAllText(Folder.AuthorityCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
+    }
+
+    private static HealthProbe Probe()
+        => new(new EtcdHealthClient(), null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)));
+
+    private int IndexOf(EtcdMember member) => Topology.Members.ToList().FindIndex(m => m.Name == member.Name);
+
+    // An etcd runs where there is a manifest, and nowhere else.
+    private async Task RunKubeletAsync(int member)
+    {
+        while (!_ending.IsCancellationRequested)
+        {
+            bool isWanted = File.Exists(_hosts[member][MemberSteps.ManifestPath]);
+            if (isWanted && _etcds[member].HasExited)
+            {
+                _etcds[member].Dispose();
+                _etcds[member] = Start(_hosts[member], Topology.Members[member]);
+            }
+            else if (!isWanted && !_etcds[member].HasExited)
+            {
+                _etcds[member].Kill();
+            }
+
+            await Task.Delay(50, CancellationToken.None);
+        }
+    }
+
+    private HostProcess Start(TestHost host, EtcdMember member)
+    {
+        (string client, string peers) = ($"https://{member.Address}:2379", $"https://{member.Address}:2380");
+        string[] arguments =
+        [
+            "/usr/bin/dash", "-c", $"exec \"$@\" > {host.Root}/etcd.log 2>&1", "sh", TestEtcdCluster.EtcdPath!,
+            $"--name={member.Name}", "--data-dir=/var/lib/etcd",
+            $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
+            $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}",
+            $"--initial-cluster={string.Join(',', Topology.Members.Select(m => $"{m.Name}=https://{m.Address}:2380"))}",
+            "--client-cert-auth=true", $"--trusted-ca-file={Pki}etcd/ca.crt", $"--cert-file={Pki}etcd/server.crt", $"--key-file={Pki}etcd/server.key",
+            "--peer-client-cert-auth=true", $"--peer-trusted-ca-file={Pki}etcd/ca.crt",
+            $"--peer-cert-file={Pki}etcd/peer.crt", $"--peer-key-file={Pki}etcd/peer.key", "--logger=zap", "--log-outputs=stderr",
+            "--unsafe-no-fsync",
+            .. _peerHost is null ? [] : new[] { $"--peer-cert-allowed-hostname={_peerHost}" },
+            .. _arguments,
+        ];
+        return host.Start(arguments);
+    }
+
+    private sealed class Connector(RunningCluster cluster) : ISshConnector
+    {
+        public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+            => cluster._hosts[cluster.IndexOf(cluster.Topology.Members.First(m => m.Address == target.HostName))].Connector
+                .ConnectAsync(target, cancellationToken);
+    }
+}

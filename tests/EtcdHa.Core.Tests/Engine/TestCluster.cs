@@ -1,0 +1,214 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Host.Kubelet;
+using EtcdHa.Core.Tests.Staging;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Engine;
+
+/// <summary>
+/// A cluster of test hosts, on which the real scripts run, with a staging folder.
+/// </summary>
+internal sealed class TestCluster : IAsyncDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    private readonly IReadOnlyList<TestHost> _hosts;
+    private readonly Dictionary<string, HostProcess> _etcds = [];
+    private readonly CancellationTokenSource _ending = new();
+    private Task _kubelets = Task.CompletedTask;
+
+    private TestCluster(IReadOnlyList<TestHost> hosts)
+    {
+        _hosts = hosts;
+
+        // Every restart starts a process of its own, younger than the files placed before it; it ends with the test.
+        foreach (TestHost host in hosts)
+        {
+            host.Unit(active: "activating", sub: "auto-restart", onRestart: $"""
+                setsid sh -c 'sleep infinity & wait' kubelet --config={KubeletOptions.DefaultConfigPath} < /dev/null > /dev/null 2>&1 &
+                sed -i -e s/^ActiveState=.*/ActiveState=active/ -e s/^SubState=.*/SubState=running/ -e s/^MainPID=.*/MainPID=$!/ $unit
+                """);
+        }
+
+        Topology = new EtcdTopology
+        {
+            KubernetesVersion = "v1.36.3",
+            Members = [.. hosts.Select((_, i) => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))],
+            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}",
+            IsTokenGenerated = true,
+        };
+        Hosts = Connections();
+    }
+
+    /// <summary>The first member's host.</summary>
+    public TestHost Host => _hosts[0];
+
+    /// <summary>A member's host.</summary>
+    public TestHost this[string member] => _hosts[Topology.Members.ToList().FindIndex(m => m.Name == member)];
+
+    public EtcdTopology Topology { get; set; }
+
+    public EtcdMember Member => Topology.Members[0];
+
+    /// <summary>Connections that only look.</summary>
+    public ClusterHosts Hosts { get; }
+
+    public string StagingPath => _folder["staging"];
+
+    public Dictionary<EtcdMember, Exception> Failures { get; } = [];
+
+    public RunEvents Events => new() { HostFailed = (member, error) => Failures[member] = error };
+
+    private static RunSettings Settings { get; } = new()
+    {
+        KubeletTimeout = TimeSpan.FromSeconds(2),
+        HealthTimeout = TimeSpan.FromSeconds(1),
+        Governor = new GovernorSettings
+        {
+            Health = TimeSpan.FromSeconds(1),
+            Steady = TimeSpan.Zero,
+            Restart = TimeSpan.FromSeconds(5),
+            Stop = TimeSpan.FromSeconds(5),
+            Pause = TimeSpan.FromMilliseconds(100),
+        },
+    };
+
+    public static async Task<TestCluster> CreateAsync(int members = 1)
+    {
+        var hosts = new List<TestHost>();
+        for (int i = 0; i < members; i++)
+        {
+            hosts.Add(await KubeletInstallerTests.WithKubeletAsync());
+        }
+
+        return new TestCluster(hosts);
+    }
+
+    /// <summary>Connects to the host that has a target's address.</summary>
+    public ISshConnector Ssh => new Connector(this);
+
+    public ClusterHosts Connections() => new(
+        Ssh,
+        member => new ResolvedSshTarget(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5)));
+
+    /// <summary>Starts a process that looks like a member's etcd, in the place of the one there was.</summary>
+    /// <param name="member">Its name.</param>
+    /// <param name="more">More flags.</param>
+    public void StartEtcd(string member, params string[] more)
+    {
+        string program = Path.Combine(Host.Root, "etcd");
+        if (!File.Exists(program))
+        {
+            File.CreateSymbolicLink(program, "/usr/bin/dash");
+        }
+
+        StopEtcd(member);
+        _etcds[member] = this[member].Start(
+            [program, "-c", "read -r line; :", "etcd", $"--name={member}", $"--data-dir={Topology.DataDirectory}", .. more]);
+    }
+
+    /// <summary>From now on a member's etcd is started anew whenever its manifest changes, as the kubelet does.</summary>
+    /// <param name="restarted">Takes the members, in their order.</param>
+    public void StartKubelets(List<string> restarted) => _kubelets = Task.Run(async () =>
+    {
+        Dictionary<string, string> Manifests() => Topology.Members.Select(m => (m.Name, Path: this[m.Name][MemberSteps.ManifestPath]))
+            .Where(m => File.Exists(m.Path)).ToDictionary(m => m.Name, m => File.ReadAllText(m.Path));
+        Dictionary<string, string> before = Manifests();
+        while (!_ending.IsCancellationRequested)
+        {
+            Dictionary<string, string> now = Manifests();
+            foreach (string member in now.Where(m => before.GetValueOrDefault(m.Key) != m.Value).Select(m => m.Key).Order())
+            {
+                restarted.Add(member);
+                StartEtcd(member);
+            }
+
+            before = now;
+            await Task.Delay(20);
+        }
+    });
+
+    /// <summary>The members that plans are for; null: all.</summary>
+    public IReadOnlyList<EtcdMember>? Chosen { get; set; }
+
+    public PlanRequest Request(EtcdPlanSettings? settings = null) => new(Topology, Chosen ?? Topology.Members, StagingPath, settings ?? new());
+
+    public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IClusterHealth? health = null)
+    {
+        await using ClusterHosts hosts = Connections();
+        return (await new ClusterPlanner(hosts, health ?? new FakeHealth(), 4, TimeProvider.System).PlanAsync(Request(settings), Events, TestContext.Current.CancellationToken)).Plan;
+    }
+
+    public async Task<EtcdPlan> PlanAsync(EtcdPlanSettings? settings = null, IClusterHealth? health = null)
+    {
+        EtcdPlan? plan = await TryPlanAsync(settings, health);
+        Assert.Empty(Failures);
+        return Assert.IsType<EtcdPlan>(plan);
+    }
+
+    public async Task<EtcdRun> RunAsync(EtcdPlan plan, IRunJournal? journal = null, IClusterHealth? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
+    {
+        await using ClusterHosts hosts = Connections();
+        var runner = new PlanRunner(
+            hosts,
+            new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(Topology), OperationLog.Silent),
+            journal,
+            health ?? new FakeHealth(),
+            Settings with { Governor = Settings.Governor with { MayLoseQuorum = mayLoseQuorum } },
+            TimeProvider.System);
+        return await runner.RunAsync(plan, Events, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
+    }
+
+    /// <summary>Runs a plan that may end with an exception.</summary>
+    public async Task TryRunAsync(EtcdPlan plan, IRunJournal journal)
+    {
+        try
+        {
+            await RunAsync(plan, journal);
+        }
+        catch (EtcdHaException)
+        {
+            // What the workstation does not live to see.
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        await _kubelets;
+        _ending.Dispose();
+        await Hosts.DisposeAsync();
+        _etcds.Keys.ToList().ForEach(StopEtcd);
+        foreach (TestHost host in _hosts)
+        {
+            await host.DisposeAsync();
+        }
+
+        _folder.Dispose();
+    }
+
+    /// <summary>Ends what looks like a member's etcd.</summary>
+    public void StopEtcd(string member)
+    {
+        if (_etcds.Remove(member, out HostProcess? running))
+        {
+            running.Dispose();
+        }
+    }
+
+    private sealed class Connector(TestCluster cluster) : ISshConnector
+    {
+        public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+            => cluster[cluster.Topology.Members.First(m => m.Address == target.HostName).Name].Connector.ConnectAsync(target, cancellationToken);
+    }
+}

@@ -1,0 +1,82 @@
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Host.DataDirectory;
+using EtcdHa.Core.Tests.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Features.Backup;
+
+public sealed class BackupScheduleTests
+{
+    private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddYears(56);
+
+    [Theory]
+    [InlineData("Ok Ok Ok", 11, EtcdBackupScheduleState.Ok)]
+    [InlineData("Ok Ok Ok", 13, EtcdBackupScheduleState.Stale)]
+    [InlineData("Ok Ok Ok", -13, EtcdBackupScheduleState.Stale)] // a clock was wrong
+    [InlineData("Ok Ok Ok", null, EtcdBackupScheduleState.Stale)]
+    [InlineData("Ok Unknown Ok", 11, EtcdBackupScheduleState.Unknown)]
+    [InlineData("Ok Unknown Ok", 13, EtcdBackupScheduleState.Unknown)]
+    [InlineData("Ok Failing Ok", 11, EtcdBackupScheduleState.Failing)]
+    [InlineData("Ok Failing Ok", 13, EtcdBackupScheduleState.Stale)]
+    [InlineData("Ok Ok Missing", 11, EtcdBackupScheduleState.Missing)]
+    [InlineData("Ok Ok Missing", 13, EtcdBackupScheduleState.Missing)]
+    public void A_cluster_s_backups_are_well_only_where_all_was_seen_and_one_is_new(string hosts, int? hoursAgo, EtcdBackupScheduleState state)
+    {
+        EtcdTopology topology = Samples.Page();
+        var schedule = new EtcdBackupSchedule
+        {
+            Topology = topology,
+            Time = Now,
+            Hosts = [.. topology.Members.Zip(hosts.Split(' '), (m, s) => new EtcdBackupScheduleHost(m, Enum.Parse<EtcdBackupScheduleState>(s), "why") { Interval = TimeSpan.FromHours(6) })],
+        };
+        schedule = schedule with { Hosts = [schedule.Hosts[0] with { LastBackup = hoursAgo is { } hours ? Now.AddHours(-hours) : null }, .. schedule.Hosts.Skip(1)] };
+        Assert.Equal(state, schedule.State);
+        Assert.Equal(state == EtcdBackupScheduleState.Ok, schedule.Reason.Length == 0);
+    }
+
+    [Integration]
+    [Theory]
+    [InlineData(15, 0, "*:00,15,30,45:00 UTC")]
+    [InlineData(30, 4.5, "*:04,34:30 UTC")]
+    [InlineData(60, 20, "00,01,02,03,04,05,06,07,08,09,10,11,12,13,14,15,16,17,18,19,20,21,22,23:20:00 UTC")]
+    [InlineData(480, 160, "02,10,18:40:00 UTC")]
+    [InlineData(1440, 960, "16:00:00 UTC")]
+    public void A_host_s_turns_are_times_that_systemd_reads(int intervalMinutes, double turnMinutes, string calendar)
+    {
+        Assert.Equal(calendar, BackupUnits.Calendar(TimeSpan.FromMinutes(intervalMinutes), TimeSpan.FromMinutes(turnMinutes)));
+        Assert.SkipUnless(File.Exists("/usr/bin/systemd-analyze"), "systemd is not installed");
+        Assert.Equal(0, TestHost.Run("systemd-analyze", "calendar", calendar));
+    }
+
+    [Integration]
+    [Fact]
+    public async Task A_host_that_cannot_be_asked_is_unknown_and_says_why()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(2);
+        cluster["infra1"].Install("systemctl", "exit 1");
+        EtcdBackupSchedule schedule = await BackupSchedule.LookAsync(
+            cluster.Topology, cluster.Hosts, TimeProvider.System, TestContext.Current.CancellationToken);
+        Assert.Equal([EtcdBackupScheduleState.Missing, EtcdBackupScheduleState.Unknown], schedule.Hosts.Select(h => h.State));
+        Assert.Contains("infra1: ", schedule.Reason, StringComparison.Ordinal);
+    }
+
+    [Integration]
+    [Fact]
+    public async Task Backups_of_a_cluster_that_was_there_before_do_not_count()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
+        cluster.Host.Write(wal, "");
+        File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
+        cluster.Host.Write($"{BackupScript.Folder}/c-2026-12-23T080000Z-r2.db", "old");
+        Assert.Null((await LookAsync()).LastBackup);
+        cluster.Host.Write($"{BackupScript.Folder}/{EtcdIds.Hex(WalBytes.Ids.ClusterId)}-2025-12-23T080000Z-r1.db", "new");
+        Assert.Equal(2025, (await LookAsync()).LastBackup?.Year);
+
+        Task<EtcdBackupSchedule> LookAsync()
+            => BackupSchedule.LookAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, TestContext.Current.CancellationToken);
+    }
+}

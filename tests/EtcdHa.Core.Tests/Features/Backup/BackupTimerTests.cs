@@ -1,0 +1,93 @@
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.Backup;
+
+[Integration]
+public sealed class BackupTimerTests
+{
+    private static readonly EtcdBackupScheduleSettings Schedule = new() { Interval = TimeSpan.FromHours(12), KeepLast = 5 };
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task D9_A_stopped_or_deleted_timer_is_drift_and_an_install_restores_it_without_a_disruption()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        cluster.Host.EmulateBackupTimer();
+        cluster.Topology = cluster.Topology with { BackupSchedule = Schedule };
+        cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
+        cluster.StartEtcd("infra0");
+        cluster.Host.StopBackupTimer();
+        Assert.Equal([BackupUnits.Timer], await DriftAsync());
+        File.Delete(cluster.Host[BackupUnits.TimerPath]);
+        Assert.Equal([BackupUnits.TimerPath, BackupUnits.Timer], await DriftAsync());
+
+        EtcdPlan plan = await cluster.PlanAsync();
+        Assert.DoesNotContain(plan.Steps, step => step.IsDisruptive);
+        await cluster.RunAsync(plan);
+
+        Assert.Empty(await DriftAsync());
+        Assert.Equal(Schedule.Interval, (await BackupSchedule.LookAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token)).Interval);
+
+        async Task<IEnumerable<string>> DriftAsync()
+            => (await new ClusterComparer(cluster.Hosts, null, 4, TimeProvider.System).CompareAsync(cluster.Request(), cluster.Events, Token))
+                .Where(row => row.Kind == EtcdDifferenceKind.BackupSchedule).Select(row => row.Target);
+    }
+
+    // The topology of a cluster that an older module version scheduled has no schedule. Only the hosts have it.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task U2_A_new_host_gets_the_schedule_of_the_topology_or_else_of_the_other_hosts(bool isInTopology)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(2);
+        await using ClusterHosts hosts = cluster.Connections();
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        foreach (TestHost host in cluster.Topology.Members.Select(m => cluster[m.Name]))
+        {
+            Directory.CreateDirectory(host["/etc/systemd/system"]);
+            host.EmulateBackupTimer();
+        }
+
+        var backups = new BackupSchedule(cluster.Topology, cluster.StagingPath, hosts, 4, cluster.Events);
+        EtcdTopology scheduled = await backups.RegisterAsync([cluster.Member], Schedule, Token);
+        Assert.Empty(cluster.Failures);
+        EtcdTopology known = isInTopology ? scheduled : cluster.Topology;
+        StagedTopology.Write(known, cluster.StagingPath);
+
+        EtcdTopology synced = await backups.SyncAsync(known, known.Members, Token);
+
+        Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, StagedTopology.Read(cluster.StagingPath).BackupSchedule));
+        ScheduledBackups added = await cluster["infra1"].Session.AskAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
+        Assert.Equal((true, Schedule), (added.IsOn, added.Settings));
+    }
+
+    // Only the leader's host takes backups, so the only recent backup can be on the host that left.
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(13, 1)]
+    [InlineData(11, 0)]
+    public async Task U2_A_membership_change_takes_a_backup_if_the_remaining_hosts_have_no_recent_one(int? ageInHours, int started)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        Directory.CreateDirectory(cluster.Host["/etc/systemd/system"]);
+        cluster.Host.EmulateBackupTimer();
+        if (ageInHours is { } age)
+        {
+            cluster.Host.Write(FormattableString.Invariant($"{BackupScript.Folder}/1f-{DateTime.UtcNow.AddHours(-age):yyyy-MM-dd'T'HHmmss}Z-r7.db"), "");
+        }
+
+        EtcdTopology scheduled = cluster.Topology with { BackupSchedule = Schedule };
+        await new BackupSchedule(scheduled, cluster.StagingPath, hosts, 4, cluster.Events).SyncAsync(scheduled, scheduled.Members, Token);
+
+        Assert.Equal(started, cluster.Host.BackupsStarted());
+    }
+}

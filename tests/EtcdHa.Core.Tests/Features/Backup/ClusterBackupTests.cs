@@ -1,0 +1,280 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Host.DataDirectory;
+using EtcdHa.Core.Tests.Staging;
+
+namespace EtcdHa.Core.Tests.Features.Backup;
+
+/// <summary>Hosts with manifests, and members that send a snapshot of a real etcd.</summary>
+[Integration]
+public sealed class ClusterBackupTests : IDisposable
+{
+    private static readonly byte[] Data = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.16/snapshot.db"));
+    private static readonly EtcdSnapshot Known = SnapshotReader.Read(new MemoryStream(Data), "/snapshot.db", CancellationToken.None);
+
+    private readonly TemporaryFolder _files = new();
+    private readonly List<string> _warnings = [];
+    private readonly List<string> _failed = [];
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task A_backup_has_the_data_proven_by_the_members_and_what_the_cluster_is_built_from()
+    {
+        await using TestCluster cluster = await StartAsync();
+
+        EtcdBackup backup = await TakeAsync(cluster, Health(), _files.Path);
+
+        Assert.Equal((true, true, EtcdSnapshotProof.Proven, "infra0"), (backup.IsVerified, backup.IsComplete, backup.Snapshot.LiveProof, backup.Source));
+        Assert.Matches($@"/prod-eu-\d{{4}}-\d\d-\d\dT\d{{6}}Z-r{Known.Revision}\.db$", backup.Path);
+        Assert.Equal(Data, File.ReadAllBytes(backup.Path));
+        string folder = Path.ChangeExtension(backup.Path, ".cluster");
+        Assert.Equal(
+            ["backup.json", "ca.crt", "manifests/infra0.yaml", "manifests/infra1.yaml", "topology.yaml"],
+            Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(folder, f)).Order(StringComparer.Ordinal));
+        Assert.Equal(cluster.Host.Read(MemberSteps.ManifestPath), File.ReadAllText(Path.Combine(folder, "manifests", "infra0.yaml")));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, new DirectoryInfo(folder).UnixFileMode);
+        Assert.Equal("registry.k8s.io/etcd:3.6.8-0", backup.Images[1].Image);
+        Assert.Equal(cluster.Topology.Members, backup.Topology!.Members);
+        Assert.Equal([backup], BackupFiles.FindIn(_files.Path));
+        Assert.Empty(_warnings);
+
+        // A name that is taken is refused before anything is read, and what is there stays.
+        Assert.Equal("EtcdSnapshotUnwritable", await RefusalAsync(cluster, new FakeHealth(), backup.Path));
+        File.AppendAllText(backup.Path, "more");
+        File.Delete(Path.Combine(folder, "ca.crt"));
+        EtcdBackup changed = Assert.Single(BackupFiles.FindIn(_files.Path));
+        Assert.Equal((false, "ca.crt"), (changed.IsVerified, Path.GetFileName(Assert.Single(changed.MissingFiles))));
+
+        BackupFiles.Delete(changed);
+        Assert.Empty(Directory.GetFileSystemEntries(_files.Path));
+    }
+
+    [Fact]
+    public async Task Fault65_A_member_that_breaks_off_is_told_and_the_next_one_gives_the_data_or_there_is_nothing()
+    {
+        await using TestCluster cluster = await StartAsync();
+        int asked = 0;
+        Task BreakAsync(Stream file)
+        {
+            file.Write(Data.AsSpan(0, 5000));
+            throw new EtcdClusterException("EtcdSnapshotFailed", "infra0", "connection lost");
+        }
+
+        EtcdBackup backup = await TakeAsync(cluster, Health(file => asked++ == 0 ? BreakAsync(file) : file.WriteAsync(Data).AsTask()), _files["one.db"]);
+        Assert.Equal(("infra1", _files["one.db"], true), (backup.Source, backup.Path, backup.IsVerified));
+        Assert.Contains("connection lost", Assert.Single(_warnings), StringComparison.Ordinal);
+
+        Assert.Equal("EtcdSnapshotFailed", await RefusalAsync(cluster, Health(BreakAsync), _files["two.db"]));
+        Assert.Equal("EtcdSnapshotUnwritable", await RefusalAsync(cluster, Health(_ => throw new IOException("No space left on device")), _files["two.db"]));
+        Assert.Equal(["one.cluster", "one.db"], Directory.GetFileSystemEntries(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Backups_of_the_same_second_lie_side_by_side()
+    {
+        await using TestCluster cluster = await StartAsync();
+        var clock = new StoppedClock();
+        EtcdBackup[] backups = [await TakeAsync(cluster, Health(), _files.Path, clock), await TakeAsync(cluster, Health(), _files.Path, clock)];
+        Assert.Equal(backups[0].Path[..^3] + "-2.db", backups[1].Path);
+        Assert.Equal(2, BackupFiles.FindIn(_files.Path).Count(b => b.IsVerified));
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_and_with_an_alarm_it_is_told_what_the_backup_is_worth()
+    {
+        await using TestCluster cluster = await StartAsync();
+        FakeHealth health = Health() with { IsHealthy = (_, _) => false, Alarms = () => ["NOSPACE"] };
+        EtcdBackup backup = await TakeAsync(cluster, health, _files.Path);
+        Assert.Equal((true, EtcdSnapshotProof.Unknown), (backup.IsVerified, backup.Snapshot.LiveProof));
+        Assert.Contains(_warnings, w => w.Contains("NOSPACE", StringComparison.Ordinal));
+        Assert.Contains(_warnings, w => w.Contains("no quorum", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Fault69_Members_that_compacted_further_say_nothing_against_it_and_other_data_does()
+    {
+        await using TestCluster cluster = await StartAsync();
+        EtcdBackup later = await TakeAsync(
+            cluster,
+            Health() with { Hash = (_, revision) => revision == 0 ? new(1, Known.Revision!.Value + 5, Known.Revision.Value + 9) : throw new EtcdClusterException("EtcdHashFailed", "infra0", "compacted") },
+            _files["later.db"]);
+        Assert.Equal((true, EtcdSnapshotProof.NoLongerPossible), (later.IsVerified, later.Snapshot.LiveProof));
+
+        EtcdBackup other = await TakeAsync(cluster, Health() with { Hash = (m, _) => new(m.Name == "infra1" ? 1 : Known.DataHash!.Value, Known.CompactRevision ?? -1, 1) }, _files["other.db"]);
+        Assert.Equal((false, EtcdSnapshotProof.Different), (other.IsVerified, other.Snapshot.LiveProof));
+    }
+
+    [Fact]
+    public async Task The_data_of_a_corrupt_leader_is_not_taken_while_most_members_agree_on_other()
+    {
+        await using TestCluster cluster = await StartAsync(members: 3);
+        int asked = 0;
+        FakeHealth health = Health(file =>
+        {
+            asked++;
+            return file.WriteAsync(Data).AsTask();
+        });
+
+        // The leader, infra0, is asked first, and only it has its data.
+        EtcdBackup backup = await TakeAsync(
+            cluster,
+            health with { Hash = (m, _) => new(m.Name == "infra0" == (asked == 1) ? Known.DataHash!.Value : 1, Known.CompactRevision ?? -1, 1) },
+            _files.Path);
+
+        Assert.Equal(("infra1", true, EtcdSnapshotProof.Proven), (backup.Source, backup.IsVerified, backup.Snapshot.LiveProof));
+        Assert.Contains("data of infra0", _warnings[0], StringComparison.Ordinal);
+        Assert.StartsWith("1 of 3 members have other data", _warnings[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task D14_An_encrypted_backup_is_relied_on_only_while_it_has_its_recorded_hash()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal(0, TestHost.Run(
+            "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=ops", "-keyout", _files["ops.key"], "-out", _files["ops.crt"]));
+        for (int i = 0; i < 2; i++)
+        {
+            string path = (await TakeAsync(cluster, Health(), _files.Path)).Path;
+            await EncryptedSnapshot.EncryptAsync(path, path + EtcdBackup.EncryptedExtension, [_files["ops.crt"]], _ => { }, token);
+            File.Delete(path);
+        }
+
+        IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_files.Path);
+        IEnumerable<string> Outdated() => new BackupRetention(1, 0, 0, 0)
+            .Outdated(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsWhole(b, token)).Select(b => b.Path);
+        Assert.Equal([backups[1].Path], Outdated());
+
+        using (FileStream newest = File.OpenWrite(backups[0].Path))
+        {
+            newest.Write(new byte[2000]);
+        }
+
+        Assert.Empty(Outdated());
+
+        // Backups that were encrypted by an older version of the module have no recorded hash.
+        foreach (string record in Directory.GetFiles(_files.Path, "backup.json", SearchOption.AllDirectories))
+        {
+            File.WriteAllText(record, File.ReadAllText(record).Replace("encryptedSha256", "unknown", StringComparison.Ordinal));
+        }
+
+        Assert.Empty(Outdated());
+    }
+
+    [Fact]
+    public async Task An_encrypted_backup_shorter_than_its_data_is_not_whole()
+    {
+        await using TestCluster cluster = await StartAsync();
+        EtcdBackup backup = await TakeAsync(cluster, Health(), _files.Path);
+        File.Delete(backup.Path);
+        string encrypted = backup.Path + EtcdBackup.EncryptedExtension;
+        foreach ((int length, bool isWhole) in ((int, bool)[])[(0, false), (Data.Length + 1000, true)])
+        {
+            File.WriteAllBytes(encrypted, new byte[length]);
+            EtcdBackup found = Assert.Single(BackupFiles.FindIn(_files.Path));
+            Assert.Equal((isWhole, false), (found.IsVerified, BackupFiles.IsWhole(found, TestContext.Current.CancellationToken)));
+        }
+    }
+
+    [Fact]
+    public async Task Backups_that_hosts_took_come_the_newest_first_once_each_and_a_damaged_one_is_told()
+    {
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal("EtcdScheduledBackupMissing", (await Assert.ThrowsAsync<EtcdClusterException>(() => BringAsync(cluster, 1))).ErrorId);
+        Save(cluster.Host, "c-2026-12-22T080000Z-r1.db", Data);
+        Save(cluster["infra1"], "c-2026-12-23T080000Z-r2.db", [.. Data[..^1], (byte)~Data[^1]]);
+        Save(cluster["infra1"], "notes.db", Data);
+
+        // One that is whole is wanted.
+        EtcdBackup newest = (await BringAsync(cluster, 1))[0];
+        Assert.Equal(("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)), (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
+        Assert.Contains(_warnings, w => w.Contains("data of infra1 is damaged", StringComparison.Ordinal));
+
+        IReadOnlyList<EtcdBackup> all = await BringAsync(cluster, 9);
+        Assert.Equal([newest.Path, all[1].Path], BackupFiles.FindIn(_files.Path).Select(b => b.Path));
+        Assert.Equal((true, true, EtcdSnapshotProof.Proven), (all[1].IsVerified, all[1].IsComplete, all[1].Snapshot.LiveProof));
+        Assert.Equal(Data, File.ReadAllBytes(all[1].Path));
+    }
+
+    [Fact]
+    public async Task The_latest_data_of_the_hosts_own_cluster_comes_first_whatever_clocks_said_and_one_that_fails_keeps_no_other()
+    {
+        await using TestCluster cluster = await StartAsync();
+        string own = EtcdIds.Hex(WalBytes.Ids.ClusterId);
+        string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
+        cluster.Host.Write(wal, "");
+        File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
+        Save(cluster.Host, own + "-2026-12-23T080000Z-r20.db", Data);
+        Save(cluster["infra1"], own + "-2099-01-01T080000Z-r3.db", Data);
+        Save(cluster["infra1"], "c-2099-01-02T080000Z-r99.db", Data);
+
+        cluster["infra1"].Install("tail", "exit 1");
+        EtcdBackup latest = Assert.Single(await BringAsync(cluster, 9));
+        Assert.Equal((own, 2026), (latest.ClusterId, latest.Time.Year));
+        Assert.Equal(["infra1", "infra1"], _failed);
+
+        cluster["infra1"].Uninstall("tail");
+        _warnings.Clear();
+        Assert.Equal([own, own], (await BringAsync(cluster, 2)).Select(b => b.ClusterId));
+        Assert.Empty(_warnings);
+        Assert.Equal([own, own, "c"], (await BringAsync(cluster, 3)).Select(b => b.ClusterId));
+        Assert.Contains("another cluster, c", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    private static void Save(TestHost host, string name, byte[] data)
+    {
+        host.Write($"{BackupScript.Folder}/{name}", "");
+        File.WriteAllBytes(host[$"{BackupScript.Folder}/{name}"], data);
+    }
+
+    private async Task<IReadOnlyList<EtcdBackup>> BringAsync(TestCluster cluster, int count)
+    {
+        List<EtcdBackup> brought = [];
+        await Work(cluster, Health()).BringAsync(_files.Path, count, brought.Add, TestContext.Current.CancellationToken);
+        return brought;
+    }
+
+    private static FakeHealth Health(Func<Stream, Task>? snapshot = null) => new()
+    {
+        Snapshot = snapshot ?? (file => file.WriteAsync(Data).AsTask()),
+        Hash = (_, _) => new EtcdDataHash(Known.DataHash!.Value, Known.CompactRevision ?? -1, Known.Revision!.Value),
+    };
+
+    private static async Task<TestCluster> StartAsync(int members = 2)
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = cluster.Topology with { Name = "prod/eu", IsTokenGenerated = false };
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster[member.Name].Write(MemberSteps.ManifestPath, EtcdManifest.Write(cluster.Topology, member), "600");
+            cluster[member.Name].Write("/etc/kubernetes/pki/etcd/ca.crt", "the CA\n", "644");
+        }
+
+        return cluster;
+    }
+
+    private async Task<string> RefusalAsync(TestCluster cluster, FakeHealth health, string path)
+        => (await Assert.ThrowsAnyAsync<EtcdHaException>(() => TakeAsync(cluster, health, path))).ErrorId;
+
+    private Task<EtcdBackup> TakeAsync(TestCluster cluster, FakeHealth health, string path, TimeProvider? clock = null)
+        => Work(cluster, health, clock).TakeAsync(path, TestContext.Current.CancellationToken);
+
+    private ClusterBackup Work(TestCluster cluster, FakeHealth health, TimeProvider? clock = null) => new(
+        cluster.Topology, cluster.Topology.Members, cluster.Hosts, health, 4, new RunEvents { Warning = _warnings.Add, HostFailed = (member, _) => _failed.Add(member.Name) }, clock ?? TimeProvider.System);
+
+    private sealed class StoppedClock : TimeProvider
+    {
+        private readonly DateTimeOffset _now = DateTimeOffset.UtcNow;
+
+        public override DateTimeOffset GetUtcNow() => _now;
+    }
+}

@@ -1,0 +1,97 @@
+using System.Text.Json;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Features.Backup;
+
+/// <summary>Real snapshots given to an etcd that is started beside a running one, on a host made of this machine's own shell.</summary>
+[Integration]
+public sealed class SnapshotBootTests : IDisposable
+{
+    // The oldest: every newer etcd starts with it, too.
+    private const string Snapshots = "snapshots/3.4.23/";
+
+    private readonly TestCa _ca = new();
+
+    public void Dispose() => _ca.Dispose();
+
+    [Fact]
+    public async Task An_etcd_serves_a_snapshot_beside_the_member_and_nothing_of_it_stays()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
+        string left = Directory.CreateDirectory(host["/var/lib/etcdha/boot.0123"]).FullName;
+        Directory.SetLastWriteTimeUtc(left, DateTime.UnixEpoch);
+        List<long> told = [];
+
+        BootedSnapshot booted = await BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), told.Add);
+
+        JsonElement member = JsonDocument.Parse(Golden.Text(Snapshots + "endpoint-hashkv.json").Split('\n')[0]).RootElement[0].GetProperty("HashKV");
+        Assert.Equal(member.GetProperty("hash").GetUInt32(), booted.Hash.Hash);
+        Assert.Equal(member.GetProperty("compact_revision").GetInt64(), booted.Hash.CompactRevision);
+        Assert.StartsWith("3.", booted.Version, StringComparison.Ordinal);
+        Assert.True(booted.Keys > 0);
+        Assert.Equal([new FileInfo(Golden.PathOf(Snapshots + "snapshot.db")).Length], told);
+        Assert.Empty(Directory.GetFileSystemEntries(host["/var/lib/etcdha"]));
+        using EtcdClientCredentials client = _ca.Client();
+        Assert.True(Assert.Single(await etcd.CheckAllAsync(client)).Healthy);
+    }
+
+    [Fact]
+    public async Task What_etcd_does_not_start_with_is_told_in_its_words_and_nothing_of_it_stays()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "endpoint-hashkv.json"), _ => { }));
+
+        Assert.Equal("SnapshotNotBooted", error.ErrorId);
+        Assert.Contains("hash", error.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(host["/var/lib/etcdha"]));
+    }
+
+    [Fact]
+    public async Task A_snapshot_with_an_alarm_is_served_whatever_etcdctl_is_told_by_the_environment()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, quotaBytes: 200_000, host: host);
+        string saved = etcd.PathOf("saved.db");
+        foreach (string key in (string[])["a", "b", "c"])
+        {
+            await etcd.EtcdctlAsync("put", key, new string('x', 100_000));
+        }
+
+        await etcd.EtcdctlAsync("snapshot", "save", saved);
+        Assert.NotEmpty(SnapshotProof.Read(saved, TestContext.Current.CancellationToken).Alarms);
+        host.Around("export ETCDCTL_CERT=/missing.crt ETCDCTL_KEY=/missing.key");
+
+        Assert.InRange((await BootAsync(host, etcd, saved, _ => { })).Keys, 1, 3);
+    }
+
+    [Fact]
+    public async Task No_program_is_run_of_an_etcd_that_only_names_the_members_directory()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
+        string database = Path.Join(etcd.DataDirectory(0), "member/snap/db");
+        File.Move(database, database + ".other");
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), _ => { }));
+
+        Assert.Contains("none runs there", error.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<BootedSnapshot> BootAsync(TestHost host, TestEtcdCluster etcd, string path, Action<long> progress)
+    {
+        EtcdTopology topology = Samples.Page() with { DataDirectory = etcd.DataDirectory(0) };
+        await using FileStream file = File.OpenRead(path);
+        return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
+            RestoreFile.Of(file, ""), isSealed: true, progress, TestContext.Current.CancellationToken);
+    }
+}

@@ -1,0 +1,71 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Engine;
+
+namespace EtcdHa.Core.Tests.Features.Backup;
+
+public sealed class SnapshotDownloadTests : IDisposable
+{
+    private static readonly EtcdTopology Topology = new()
+    {
+        KubernetesVersion = "v1.36.3",
+        Members = [new("infra0", "10.0.0.6")],
+        InitialClusterToken = "t",
+    };
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-test-");
+
+    private string Target => Path.Join(_folder.FullName, "etcd.db");
+
+    [Integration]
+    [Fact]
+    public async Task What_a_real_member_sends_is_saved_whole_and_private_and_etcds_own_tool_takes_it()
+    {
+        using var ca = new TestCa();
+        await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca, size: 1);
+        await cluster.EtcdctlAsync("put", "key", new string('v', 100_000));
+        using EtcdClientCredentials credentials = ca.Client();
+        var told = new List<(long Came, long All)>();
+        var health = new FakeHealth
+        {
+            Snapshot = file => new EtcdHealthClient().SaveSnapshotAsync(cluster.Endpoints[0], credentials, file, (came, all) => told.Add((came, all))),
+        };
+
+        EtcdSnapshot read = await SaveAsync(health);
+
+        var saved = new FileInfo(Target);
+        Assert.Equal((Target, EtcdSnapshotIntegrity.Verified, 1), (read.Path, read.Integrity, read.Keys));
+        Assert.Equal((saved.Length, saved.Length), told[^1]);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, saved.UnixFileMode);
+        Assert.Equal([Target], Directory.GetFileSystemEntries(_folder.FullName));
+        string status = await cluster.EtcdctlAsync("snapshot", "status", Target, "-w", "json");
+        Assert.Contains("\"totalKey\":", status, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(512)]
+    [InlineData(512 + 32)]
+    public async Task What_does_not_have_its_checksum_is_not_kept(int length)
+    {
+        var health = new FakeHealth { Snapshot = file => file.WriteAsync(new byte[length]).AsTask() };
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => SaveAsync(health));
+        Assert.Equal("EtcdSnapshotDamaged", error.ErrorId);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.FullName));
+    }
+
+    [Fact]
+    public async Task A_file_that_is_there_stays()
+    {
+        await File.WriteAllTextAsync(Target, "older");
+        EtcdStagingException error = await Assert.ThrowsAsync<EtcdStagingException>(() => SaveAsync(new FakeHealth()));
+        Assert.Equal("EtcdSnapshotUnwritable", error.ErrorId);
+        Assert.Equal("older", await File.ReadAllTextAsync(Target));
+    }
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    private Task<EtcdSnapshot> SaveAsync(FakeHealth health)
+        => SnapshotDownload.SaveAsync(health, Topology, Topology.Members[0], Target, null, TestContext.Current.CancellationToken);
+}

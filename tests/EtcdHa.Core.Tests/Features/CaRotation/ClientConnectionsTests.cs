@@ -1,0 +1,47 @@
+using System.Net;
+using System.Net.Sockets;
+using EtcdHa.Core.Features.CaRotation;
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.CaRotation;
+
+public sealed class ClientConnectionsTests
+{
+    [Fact]
+    public void Fault38_Who_is_neither_a_member_nor_named_is_told_by_address_with_those_it_is_connected_to()
+    {
+        IPAddress api = IPAddress.Parse("10.0.0.10");
+        IPAddress stranger = IPAddress.Parse("10.0.0.50");
+        (string, IPAddress)[] seen =
+        [
+            ("infra1", stranger), ("infra0", stranger), ("infra0", api), ("infra0", IPAddress.Loopback), ("infra0", IPAddress.IPv6Loopback),
+            ("infra0", IPAddress.Parse("10.0.0.7")),
+        ];
+
+        (IPAddress address, IReadOnlyList<string> members) = Assert.Single(
+            ClientConnections.Unknown(seen, new HashSet<IPAddress> { api, IPAddress.Parse("10.0.0.6"), IPAddress.Parse("10.0.0.7") }));
+
+        Assert.Equal(stranger, address);
+        Assert.Equal(["infra0", "infra1"], members);
+    }
+
+    // By the kernel's real tables.
+    [Integration]
+    [Theory]
+    [InlineData("127.0.0.1")]
+    [InlineData("::1")]
+    public async Task Connections_to_a_port_are_seen_with_where_they_come_from_and_a_listener_is_none(string address)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        using var listener = new TcpListener(IPAddress.Parse(address), 0);
+        listener.Start();
+        int port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        Assert.Empty(await host.Session.AskAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
+
+        using var client = new TcpClient(listener.LocalEndpoint.AddressFamily);
+        await client.ConnectAsync(IPAddress.Parse(address), port, TestContext.Current.CancellationToken);
+
+        Assert.Equal([IPAddress.Parse(address)], await host.Session.AskAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
+        Assert.Equal([IPAddress.Parse(address)], await host.Session.AskAsync(ClientConnections.OwnQuery(port), TestContext.Current.CancellationToken));
+    }
+}

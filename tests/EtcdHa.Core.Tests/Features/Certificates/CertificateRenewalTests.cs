@@ -1,0 +1,230 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Engine;
+
+namespace EtcdHa.Core.Tests.Features.Certificates;
+
+[Integration]
+public sealed class CertificateRenewalTests
+{
+    private const string Pki = RunningCluster.Pki;
+
+    [Fact]
+    public async Task Every_certificate_is_renewed_and_served_by_the_same_processes()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        string old = cluster.SerialOf(0, "etcd/server");
+
+        IReadOnlyList<EtcdCertificateRenewal> rows = await cluster.RenewAsync();
+
+        Assert.Empty(cluster.Failures);
+        Assert.Empty(cluster.Warnings);
+        Assert.Equal(12, rows.Count);
+        Assert.Equal(old, rows[0].OldSerialNumber);
+        Assert.All(rows, row =>
+        {
+            int member = row.Member.Name[^1] - '0';
+            Assert.NotEqual(row.OldSerialNumber, row.SerialNumber);
+            Assert.Equal(cluster.SerialOf(member, row.Name), row.SerialNumber);
+            Assert.Equal(row.Name is "etcd/server" or "etcd/peer" ? row.SerialNumber : null, row.ServedSerialNumber);
+            Assert.True(cluster.IsSameProcess(member));
+        });
+        await cluster.RequireHealthyAsync();
+        Assert.Empty(await cluster.RenewAsync(within: TimeSpan.FromDays(30)));
+    }
+
+    [Fact]
+    public async Task Fault12_With_everything_expired_all_is_renewed_and_the_members_find_each_other_again()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        EtcdTopology right = cluster.Topology;
+        cluster.Topology = right with { CertificateValidity = TimeSpan.FromHours(1) };
+        foreach (EtcdMember member in right.Members)
+        {
+            await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-2));
+            cluster.CopyTo(member);
+        }
+
+        cluster.Topology = right;
+        IReadOnlyList<EtcdCertificateRenewal> rows = await cluster.RenewAsync(within: TimeSpan.Zero);
+
+        Assert.Empty(cluster.Failures);
+        Assert.Equal(12, rows.Count);
+        Assert.All(rows, row => Assert.True(row.OldNotAfter < DateTimeOffset.UtcNow));
+        await cluster.RequireHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Fault34_A_member_whose_peer_certificate_has_ended_is_restarted_only_once_it_is_renewed()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        EtcdTopology right = cluster.Topology;
+        EtcdMember member = right.Members[0];
+        cluster.Topology = right with { CertificateValidity = TimeSpan.FromHours(1) };
+        await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-2));
+        cluster.CopyTo(member);
+        cluster.Topology = right;
+        cluster[0].Write(MemberSteps.ManifestPath, "kind: Pod\n", "600");
+
+        EtcdCertificateException refused = await Assert.ThrowsAsync<EtcdCertificateException>(cluster.RestartAsync);
+
+        Assert.Equal("PeerCertificateExpired", refused.ErrorId);
+        Assert.True(File.Exists(cluster[0][MemberSteps.ManifestPath]));
+        await cluster.RenewAsync(names: ["etcd/peer"]);
+        Assert.Empty(cluster.Failures);
+        await PeerCertificate.RequireValidAsync(cluster[0].Session, right, member, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
+    }
+
+    // The key is there and its certificate is not yet, as after a power cut between the two.
+    [Fact]
+    public async Task Fault35_A_key_without_its_certificate_and_a_folder_half_written_are_made_right_by_the_next_run()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        EtcdMember member = cluster.Topology.Members[0];
+        string certificate = cluster[0].Read(Pki + "etcd/server.crt");
+        await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-1));
+        cluster.CopyTo(member);
+        cluster[0].Write(Pki + "etcd/server.crt", certificate);
+        File.Delete(cluster.Folder.CertificatePath(member, "etcd/peer"));
+
+        IReadOnlyList<EtcdCertificateRenewal> rows = await cluster.RenewAsync(within: TimeSpan.FromDays(30));
+
+        Assert.Empty(cluster.Failures);
+        Assert.Equal("etcd/server", Assert.Single(rows).Name);
+        Assert.True(cluster.IsSameProcess(0));
+        await cluster.RequireHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Fault36_A_peer_certificate_without_the_address_its_host_comes_from_is_not_made()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        cluster[1].Install("ip", "echo 'x dev eth1 src 10.9.0.6 uid 0 '");
+        string[] before = [.. Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer"))];
+
+        Assert.Empty(await cluster.RenewAsync());
+
+        var refused = Assert.IsType<EtcdCertificateException>(Assert.Single(cluster.Failures).Value);
+        Assert.Equal("PeerSourceMissing", refused.ErrorId);
+        Assert.Contains("10.9.0.6", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(before, Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer")));
+    }
+
+    [Fact]
+    public async Task A_member_that_reads_its_certificates_elsewhere_is_refused_before_anything_is_touched()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        cluster.Topology = cluster.Topology with { CertificatesDirectory = "/etc/kubernetes/other" };
+
+        Assert.Empty(await cluster.RenewAsync());
+
+        var refused = Assert.IsType<EtcdHostException>(cluster.Failures["infra0"]);
+        Assert.Equal("CertificatesElsewhere", refused.ErrorId);
+        Assert.Contains(Pki + "etcd/server.crt", refused.Message, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(cluster[0]["/etc/kubernetes/other"]));
+    }
+
+    // The open streams of a member live on, so that only its restart would show it.
+    [Fact]
+    public async Task A_peer_certificate_that_the_others_would_refuse_does_not_come_to_its_host()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(peerHost: "peer.example.com");
+        string[] before = [.. Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer"))];
+        EtcdTopology right = cluster.Topology;
+        cluster.Topology = right with { PeerCertSans = [] };
+
+        Assert.Empty(await cluster.RenewAsync());
+
+        var refused = Assert.IsType<EtcdCertificateException>(cluster.Failures["infra0"]);
+        Assert.Equal("PeerCertificateRefused", refused.ErrorId);
+        Assert.Contains("infra1, infra2", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(before, Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer")));
+        cluster.Topology = right;
+        Assert.Equal(12, (await cluster.RenewAsync()).Count);
+    }
+
+    [Fact]
+    public async Task A_staging_folder_without_keys_has_none_afterwards()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        cluster.Folder.RemoveKeys(keepCaKey: true);
+
+        Assert.Equal(4, (await cluster.RenewAsync()).Count);
+
+        Assert.Empty(cluster.Failures);
+        Assert.True(cluster.Folder.KeysWereRemoved(cluster.Topology.Members[0]));
+        await cluster.RequireHealthyAsync();
+    }
+
+    [Fact]
+    public async Task A_CA_that_etcd_does_not_trust_renews_nothing()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        Directory.Delete(cluster.StagingPath, recursive: true);
+        await cluster.Folder.Authority.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
+
+        Assert.Empty(await cluster.RenewAsync());
+
+        Assert.Equal("RenewalAuthorityDiffers", Assert.IsType<EtcdHostException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.False(Directory.Exists(cluster.Folder.CertificatesFolder(cluster.Topology.Members[0])));
+    }
+
+    [Fact]
+    public async Task Fault13_With_an_expired_CA_no_host_is_asked()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        Directory.Delete(cluster.StagingPath, recursive: true);
+        EtcdTopology brief = cluster.Topology with { CaCertificateValidity = TimeSpan.FromHours(1) };
+        await cluster.Folder.Authority.EnsureAsync(brief, DateTimeOffset.UtcNow.AddDays(-1), TestContext.Current.CancellationToken);
+        int asked = cluster[0].Traffic.Count;
+
+        EtcdCertificateException refused = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.RenewAsync());
+
+        Assert.Equal("CertificateExpired", refused.ErrorId);
+        Assert.Equal(asked, cluster[0].Traffic.Count);
+    }
+
+    [Fact]
+    public async Task Fault13_Members_whose_CA_has_ended_get_another_one_and_restart_together()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        await cluster.EndAuthorityAsync();
+
+        IReadOnlyList<EtcdAuthorityUpdate> rows = await cluster.RotateAsync();
+
+        Assert.Empty(cluster.Failures);
+        Assert.Equal(3, rows.Count);
+        Assert.All(rows.SelectMany(row => row.Probes), probe => Assert.Equal(probe.IsStaying, probe.IsAccepted));
+        await cluster.RequireHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Fault40_Without_the_CAs_key_requests_are_made_and_what_was_signed_is_brought_by_the_next_run()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        EtcdMember member = cluster.Topology.Members[0];
+        string old = cluster.SerialOf(0, "etcd/server");
+        string key = File.ReadAllText(cluster.Folder.AuthorityKeyPath);
+        File.Delete(cluster.Folder.AuthorityKeyPath);
+        await cluster.Folder.Requests(cluster.Topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
+
+        // What is there is what the host has: keys and requests are new, and stay until they are answered.
+        MemberRenewal found = await cluster.LookAsync();
+        Assert.Equal(RenewalSource.Requests, found.Source);
+        Assert.All(await cluster.RequestAsync(found), r => Assert.Equal(EtcdChange.Updated, r.Status));
+        found = await cluster.LookAsync();
+        Assert.All(await cluster.RequestAsync(found), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
+        Assert.Equal(old, cluster.SerialOf(0, "etcd/server"));
+        await cluster.RequireHealthyAsync(key);
+
+        cluster.Sign(member, key);
+        IReadOnlyList<EtcdCertificateRenewal> rows = await cluster.RenewAsync();
+
+        Assert.Empty(cluster.Failures);
+        Assert.Equal(4, rows.Count);
+        Assert.Equal((old, cluster.SerialOf(0, "etcd/server")), (rows[0].OldSerialNumber, rows[0].ServedSerialNumber));
+        await cluster.RequireHealthyAsync(key);
+    }
+}

@@ -1,0 +1,217 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Features.Import;
+
+/// <summary>A cluster that runs, found again from one host by the real scripts; etcd's own list is the test's.</summary>
+[Integration]
+public sealed class ClusterImporterTests
+{
+    private const string ApiServer = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+
+    [Fact]
+    public async Task A_cluster_comes_back_from_one_of_its_hosts_as_it_was_built_without_a_key_and_nothing_is_left_to_do()
+    {
+        await using TestCluster cluster = await BuiltAsync(2);
+        EtcdTopology built = cluster.Topology;
+        string[] before = [.. built.Members.Select(m => cluster[m.Name].Snapshot())];
+        Directory.Delete(cluster.StagingPath, recursive: true);
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Equal(TopologyFile.Write(built with { IsTokenGenerated = false, ClusterId = "beef" }), TopologyFile.Write(found.Topology));
+        Assert.Equal(before, built.Members.Select(m => cluster[m.Name].Snapshot()));
+        ImportedStaging.RequireFree(cluster.StagingPath);
+        ImportedStaging.Write(found.Topology, cluster.StagingPath, found.Certificates);
+        ImportedStaging.RequireFree(cluster.StagingPath);
+        Assert.DoesNotContain(Directory.EnumerateFiles(cluster.StagingPath, "*", SearchOption.AllDirectories), f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
+        cluster.Topology = found.Topology;
+        Assert.Equal([], (await cluster.PlanAsync()).Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => $"{s}"));
+    }
+
+    [Fact]
+    public async Task Extra_arguments_keep_the_order_of_the_kubeadm_configuration_when_the_manifest_sorts_them()
+    {
+        EtcdNameValue[] arguments = [new("quota-backend-bytes", "8589934592"), new("auto-compaction-retention", "1h")];
+        await using TestCluster cluster = await BuiltAsync(2, t => t with { KubernetesVersion = "v1.34.3", ExtraArgs = arguments });
+        foreach (TestHost host in cluster.Topology.Members.Select(m => cluster[m.Name]))
+        {
+            host.Write(MemberSteps.ManifestPath, FlagOrderTests.Reordered(host.Read(MemberSteps.ManifestPath), 0), "600");
+        }
+
+        cluster.Topology = Assert.IsType<ImportedCluster>(await ImportAsync(cluster)).Topology;
+
+        Assert.Equal("v1.34.3", cluster.Topology.KubernetesVersion);
+        Assert.Equal(arguments, cluster.Topology.ExtraArgs);
+    }
+
+    [Fact]
+    public async Task The_CAs_key_comes_when_it_is_asked_for_from_the_host_that_has_it()
+    {
+        await using TestCluster cluster = await BuiltAsync(2);
+        string key = cluster.Host.Read("/etc/kubernetes/pki/etcd/ca.key");
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, includeAuthorityKey: true));
+
+        Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found.Certificates.AuthorityKey!));
+        Assert.Equal("infra0", found.Topology.CaKeyHost);
+        string staging = cluster.StagingPath + "-again";
+        ImportedStaging.Write(found.Topology, staging, found.Certificates);
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Path.Combine(staging, "pki/etcd/ca.key")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+
+        File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
+        var missing = await Assert.ThrowsAsync<EtcdCertificateException>(() => ImportAsync(cluster, includeAuthorityKey: true));
+        Assert.Equal("HostAuthorityKeyMissing", missing.ErrorId);
+
+        // No etcd reads it: who keeps it elsewhere has nothing to do.
+        Directory.Delete(cluster.StagingPath, recursive: true);
+        found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+        Assert.Equal("none", found.Topology.CaKeyHost);
+        ImportedStaging.Write(cluster.Topology = found.Topology, cluster.StagingPath, found.Certificates);
+        Assert.True((await cluster.PlanAsync()).IsEmpty);
+    }
+
+    [Fact]
+    public async Task What_is_none_of_ours_is_refused_with_the_reason()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        async Task<EtcdHaException> RefusedAsync(string id, params EtcdClusterMember[] more)
+        {
+            EtcdHaException refusal = await Assert.ThrowsAnyAsync<EtcdHaException>(() => ImportAsync(cluster, list: new([.. Listed(cluster), .. more])));
+            Assert.Equal(id, refusal.ErrorId);
+            return refusal;
+        }
+
+        cluster.Host.Write(ApiServer, "    - --etcd-servers=https://127.0.0.1:2379\n");
+        Assert.Contains("https://127.0.0.1:2379", (await RefusedAsync("EtcdStacked")).Message, StringComparison.Ordinal);
+        cluster.Host.Write(ApiServer, "    - --etcd-servers=https://10.0.0.6:2379,https://10.0.0.7:2379\n");
+        Assert.NotNull(await ImportAsync(cluster));
+
+        EtcdClusterMember added = new("8e9e05c52164694d", "", ["https://10.0.0.7:2380"], [], IsLearner: false);
+        Assert.Contains("8e9e05c52164694d (https://10.0.0.7:2380)", (await RefusedAsync("EtcdMemberUnfinished", added)).Message, StringComparison.Ordinal);
+        await RefusedAsync("EtcdMemberUnfinished", added with { Name = "infra1", IsLearner = true });
+
+        cluster.StartEtcd("infra0", "--listen-client-urls=http://10.0.0.6:2379");
+        await RefusedAsync("EtcdWithoutTls");
+        cluster.StartEtcd("infra0", Flags(cluster, "infra0"));
+        TestHost.Run("rm", "-r", cluster.Host["/etc/kubernetes/pki"]);
+        await RefusedAsync("HostClientMissing");
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+        Assert.Contains("infra0 (process ", (await RefusedAsync("EtcdNotStaticPod")).Message, StringComparison.Ordinal);
+        cluster.StopEtcd("infra0");
+        await RefusedAsync("EtcdNotFound");
+    }
+
+    [Fact]
+    public async Task A_host_on_which_the_member_is_not_is_told_and_there_is_no_topology()
+    {
+        await using TestCluster cluster = await BuiltAsync(2);
+        cluster.StartEtcd("infra0", "--name=other");
+
+        Assert.Null(await ImportAsync(cluster));
+
+        (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
+        Assert.Equal(("infra0", "EtcdOfOther"), (member.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
+    }
+
+    [Fact]
+    public async Task F01_The_imported_data_directory_is_the_host_path_of_the_volume()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        string old = cluster.Topology.DataDirectory, restored = old + ".restored";
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace($" path: {old}\n", $" path: {restored}\n", StringComparison.Ordinal);
+        cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
+        cluster.Host.Write(old + "/member/wal/0.wal", "");
+        cluster.Host.Write(restored + "/member/wal/0.wal", "");
+
+        Assert.Null(await cluster.TryPlanAsync());
+        Assert.Equal(restored, (await ImportAsync(cluster))?.Topology.DataDirectory);
+    }
+
+    [Fact]
+    public async Task F02_Force_new_cluster_is_a_warning_of_the_import_and_the_next_plan_removes_it()
+    {
+        const string Flag = "    - --force-new-cluster\n";
+        await using TestCluster cluster = await BuiltAsync(1);
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace("    - etcd\n", "    - etcd\n" + Flag, StringComparison.Ordinal);
+        cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Contains(found.Warnings, warning => warning.Contains("--force-new-cluster", StringComparison.Ordinal));
+        Assert.Empty(found.Topology.ExtraArgs);
+        Assert.Contains("-" + Flag, (await cluster.PlanAsync()).Steps.Single(s => s.RestartsEtcd).Diff, StringComparison.Ordinal);
+    }
+
+    private static async Task<TestCluster> BuiltAsync(int members, Func<EtcdTopology, EtcdTopology>? change = null)
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = change?.Invoke(cluster.Topology) ?? cluster.Topology;
+        cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster.StartEtcd(member.Name, Flags(cluster, member.Name));
+        }
+
+        return cluster;
+    }
+
+    private static string[] Flags(TestCluster cluster, string member)
+        => [.. ManifestDifference.CommandOf(cluster[member].Read(MemberSteps.ManifestPath))!.Skip(1)];
+
+    // From the last host.
+    private static async Task<ImportedCluster?> ImportAsync(TestCluster cluster, bool includeAuthorityKey = false, MemberList? list = null)
+    {
+        string address = cluster.Topology.Members[^1].Address;
+        var known = new EtcdTopology { KubernetesVersion = "", Members = [new(address, address)] };
+        var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+        var importer = new ClusterImporter(known, cluster.Ssh, targets, list ?? new MemberList(Listed(cluster)), 4);
+        ImportedCluster? found = await importer.LookAsync(null, cluster.Events, TestContext.Current.CancellationToken);
+        return found is null || !includeAuthorityKey ? found : found with
+        {
+            Certificates = found.Certificates with { AuthorityKey = await importer.ReadAuthorityKeyAsync(found, TestContext.Current.CancellationToken) },
+        };
+    }
+
+    private static IReadOnlyList<EtcdClusterMember> Listed(TestCluster cluster)
+        => [.. cluster.Topology.Members.Reverse().Select((m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(cluster.Topology)], [m.ClientUrl(cluster.Topology)], IsLearner: false))];
+
+    private sealed class MemberList(IReadOnlyList<EtcdClusterMember> members) : IEtcdHealthClient
+    {
+        public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            => Task.FromResult(members);
+
+        public Task<EtcdEndpointHealth> CheckAsync(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            => Task.FromResult(new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = TimeSpan.Zero, ClusterId = "beef" });
+
+        public Task MoveLeaderAsync(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            => throw new NotSupportedException();
+
+        public Task ChangeMembersAsync(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            => throw new NotSupportedException();
+
+        public Task<EtcdDataHash> HashAsync(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            => throw new NotSupportedException();
+
+        public Task SaveSnapshotAsync(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null, CancellationToken cancellationToken = default)
+            => throw new NotSupportedException();
+
+        public Task<T> CallAsync<T>(
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
+            => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,69 @@
+using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Features.Import;
+
+/// <summary>Refreshes a stale topology from the files on the hosts. No etcd runs.</summary>
+[Integration]
+public sealed class ClusterRefresherTests
+{
+    [Fact]
+    public async Task D7_K8_A_refresh_takes_over_a_rename_a_SAN_and_a_schedule_and_the_CA_key_stays_with_its_host()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+        EtcdTopology current = cluster.Topology;
+        EtcdTopology stale = current with
+        {
+            Members = [cluster.Member with { Name = "old" }, current.Members[1]],
+            CaKeyHost = "old",
+            ServerCertSans = [],
+            BackupSchedule = new() { KeepLast = 1 },
+        };
+        string[] before = [.. current.Members.Select(m => cluster[m.Name].Snapshot())];
+
+        EtcdTopology refreshed = await RefreshAsync(cluster, stale);
+
+        Assert.Equal(["infra0", "infra1"], refreshed.Members.Select(m => m.Name));
+        Assert.All(refreshed.Members, member => Assert.Equal(["etcd.example.org"], refreshed.ServerCertSans.Concat(member.ServerCertSans)));
+        Assert.Equal(("infra0", 48), (refreshed.CaKeyHost, refreshed.BackupSchedule?.KeepLast));
+        Assert.Equal(before, current.Members.Select(m => cluster[m.Name].Snapshot()));
+    }
+
+    [Fact]
+    public async Task D7_A_refresh_takes_over_the_IDs_of_a_restore_and_the_removal_of_the_CA_key()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+        File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
+
+        EtcdTopology refreshed = await RefreshAsync(cluster, cluster.Topology with { InitialClusterToken = "before-restore", ClusterId = "a1" });
+
+        Assert.Equal(
+            (cluster.Topology.ClusterId, cluster.Topology.InitialClusterToken, EtcdTopology.NoCaKeyHost),
+            (refreshed.ClusterId, refreshed.InitialClusterToken, refreshed.CaKeyHost));
+    }
+
+    private static async Task<TestCluster> BuiltAsync()
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(2);
+        cluster.Topology = cluster.Topology with { ServerCertSans = ["etcd.example.org"], BackupSchedule = new() { KeepLast = 48 } };
+        cluster.Topology.Members.ToList().ForEach(member => cluster[member.Name].EmulateBackupTimer());
+        EtcdTopology built = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
+        built.Members.ToList().ForEach(member => cluster[member.Name].WriteWal(built, member));
+        cluster.Topology = built with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(built)), IsTokenGenerated = false };
+        return cluster;
+    }
+
+    private static async Task<EtcdTopology> RefreshAsync(TestCluster cluster, EtcdTopology stale)
+    {
+        StagedTopology.Write(stale, cluster.StagingPath);
+        var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+        var importer = new ClusterImporter(stale, cluster.Ssh, targets, new FakeEtcdClient(), 4);
+        var refresher = new ClusterRefresher(stale, cluster.StagingPath, importer, cluster.Ssh, targets, 4, cluster.Events);
+        return (await refresher.LookAsync(TestContext.Current.CancellationToken)).Topology;
+    }
+}

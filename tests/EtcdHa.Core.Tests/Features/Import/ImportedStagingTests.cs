@@ -1,0 +1,28 @@
+using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Staging;
+
+namespace EtcdHa.Core.Tests.Features.Import;
+
+public sealed class ImportedStagingTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    [Fact]
+    public void A_folder_is_free_while_it_is_empty_or_holds_what_was_imported_before()
+    {
+        string staging = _folder["staging"];
+        ImportedStaging.RequireFree(staging);
+
+        StagedTopology.Write(Samples.Page("v1.36.3"), staging);
+        ImportedStaging.RequireFree(staging);
+
+        string key = Path.Combine(staging, "infra0/pki/etcd/server.key");
+        Directory.CreateDirectory(Path.GetDirectoryName(key)!);
+        File.WriteAllText(key, "");
+        Assert.Equal("StagingFolderUsed", Assert.Throws<EtcdStagingException>(() => ImportedStaging.RequireFree(staging)).ErrorId);
+    }
+
+    public void Dispose() => _folder.Dispose();
+}

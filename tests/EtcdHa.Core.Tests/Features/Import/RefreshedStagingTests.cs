@@ -1,0 +1,88 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Staging;
+
+namespace EtcdHa.Core.Tests.Features.Import;
+
+/// <summary>Refreshes a staging folder after a colleague changed the cluster. The hosts have the files of the colleague's folder.</summary>
+public sealed class RefreshedStagingTests : IDisposable
+{
+    private static readonly EtcdTopology Topology = Make.Topology() with { InitialClusterToken = "token" };
+
+    private readonly TemporaryFolder _files = new();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task D7_A_renewed_certificate_replaces_the_staged_one_and_only_its_members_keys_are_deleted()
+    {
+        StagingFolder own = await StageAsync("own");
+        (EtcdMember renewed, EtcdMember unchanged) = (Topology.Members[0], Topology.Members[1]);
+        string oldKey = File.ReadAllText(own.KeyPath(renewed, KubeadmCertificates.ServerName));
+        string oldCertificate = File.ReadAllText(own.CertificatePath(renewed, KubeadmCertificates.ServerName));
+        await own.Certificates(Topology, renewed, Make.Now).EnsureAsync(CertificateReplacement.All, Token);
+        ImportedCertificates onHosts = CertificatesOf(own, Topology);
+        File.WriteAllText(own.KeyPath(renewed, KubeadmCertificates.ServerName), oldKey);
+        File.WriteAllText(own.CertificatePath(renewed, KubeadmCertificates.ServerName), oldCertificate);
+
+        new RefreshedStaging(own, Topology, onHosts, Assert.Fail).Write(Make.Now);
+
+        Assert.Equal(onHosts.OfMembers[renewed.Name], CertificatesOf(own, Topology).OfMembers[renewed.Name]);
+        Assert.All(KubeadmCertificates.LeafNames, name => Assert.Equal(
+            (false, true), (File.Exists(own.KeyPath(renewed, name)), File.Exists(own.KeyPath(unchanged, name)))));
+    }
+
+    [Fact]
+    public async Task D7_The_folder_of_a_renamed_member_is_removed()
+    {
+        StagingFolder own = await StageAsync("own");
+        EtcdTopology renamed = Topology with { Members = [.. Topology.Members.Take(2), Topology.Members[2] with { Name = "third" }] };
+        await own.Certificates(renamed, renamed.Members[2], Make.Now).EnsureAsync(CertificateReplacement.All, Token);
+
+        new RefreshedStaging(own, renamed, CertificatesOf(own, renamed), Assert.Fail).Write(Make.Now);
+
+        Assert.False(Directory.Exists(_files["own/infra2"]));
+        Assert.Equal("third", StagedTopology.Read(own.Path).Members[2].Name);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task D7_After_a_CA_rotation_the_old_CA_key_is_retired_and_never_deleted(bool includesCaKey)
+    {
+        StagingFolder own = await StageAsync("own"), colleague = await StageAsync("colleague");
+        string oldKey = File.ReadAllText(own.AuthorityKeyPath);
+        byte[]? newKey = includesCaKey ? File.ReadAllBytes(colleague.AuthorityKeyPath) : null;
+        ImportedCertificates onHosts = CertificatesOf(colleague, Topology) with { AuthorityKey = newKey?.ToArray() };
+
+        new RefreshedStaging(own, Topology, onHosts, _ => { }).Write(Make.Now);
+
+        Assert.Equal(oldKey, File.ReadAllText(own.AuthorityPath(Assert.Single(own.RetiredAuthorities), ".key")));
+        Assert.Equal(onHosts.AuthorityPem, File.ReadAllText(own.AuthorityCertificatePath));
+        Assert.Equal(newKey, File.Exists(own.AuthorityKeyPath) ? File.ReadAllBytes(own.AuthorityKeyPath) : null);
+    }
+
+    private static ImportedCertificates CertificatesOf(StagingFolder folder, EtcdTopology topology) => new(
+        File.ReadAllText(folder.AuthorityCertificatePath),
+        topology.Members.ToDictionary(
+            member => member.Name,
+            IReadOnlyDictionary<string, string> (member)
+                => KubeadmCertificates.LeafNames.ToDictionary(name => name, name => File.ReadAllText(folder.CertificatePath(member, name)))));
+
+    private async Task<StagingFolder> StageAsync(string name)
+    {
+        var folder = new StagingFolder(_files[name]);
+        StagedTopology.Write(Topology, folder.Path);
+        await folder.Authority.EnsureAsync(Topology, Make.Now, Token);
+        foreach (EtcdMember member in Topology.Members)
+        {
+            await folder.Certificates(Topology, member, Make.Now).EnsureAsync(CertificateReplacement.All, Token);
+        }
+
+        return folder;
+    }
+}

@@ -1,0 +1,94 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.Install;
+
+[Integration]
+public sealed class ClusterInstallerTests
+{
+    private readonly List<EtcdHaException> _errors = [];
+
+    [Fact]
+    public async Task The_first_build_records_the_cluster_ID_and_keeps_the_state_new_until_bootstrap_is_disabled()
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(cluster.Topology));
+
+        cluster.Topology = (await InstallAsync(cluster, new FakeHealth { Says = row => row with { ClusterId = id } })).Topology;
+
+        Assert.Equal((id, id), (cluster.Topology.ClusterId, StagedTopology.Read(cluster.StagingPath).ClusterId));
+        Assert.True(InitialClusterState.IsNew(cluster.Host.Read(MemberSteps.ManifestPath)));
+        Assert.True((await cluster.PlanAsync()).IsEmpty);
+        EtcdPlan plan = await cluster.PlanAsync(new() { DisableBootstrap = true });
+        Assert.Contains("+    - --initial-cluster-state=existing", plan.Steps.Single(s => s.Target == MemberSteps.ManifestPath).Diff, StringComparison.Ordinal);
+    }
+
+    // A member that was repaired has an ID that the topology cannot compute. Only the member list in its database identifies it.
+    [Theory]
+    [InlineData(7, "10.0.0.6", null)]
+    [InlineData(7, "10.0.0.7", "DataDirectoryStale")]
+    [InlineData(8, "10.0.0.6", "DataDirectoryStale")]
+    public async Task D6_A_repaired_member_is_installed_on_data_that_lists_it_at_its_peer_URL(int listedId, string address, string? expected)
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+        cluster.Topology = cluster.Topology with { ClusterId = "c" };
+        cluster.Host.WriteWal(cluster.Topology, new WalMetadata(MemberId: 7, ClusterId: 0xC));
+        cluster.Host.Write(HostDatabase.PathOf(cluster.Topology), $$"""{"id":{{listedId}},"peerURLs":["https://{{address}}:2380"],"name":"infra0"}""");
+
+        EtcdPlan? plan = await cluster.TryPlanAsync();
+
+        Assert.Equal(expected, ((EtcdHaException?)cluster.Failures.Values.SingleOrDefault())?.ErrorId);
+        Assert.Equal(expected is null, plan?.Steps.All(step => step.Change != EtcdChange.MovedAside) == true);
+    }
+
+    [Fact]
+    public async Task D2_Members_that_are_installed_on_different_data_are_an_error()
+    {
+        await using TestCluster cluster = await CreateAsync(2);
+        cluster.Host.WriteWal(cluster.Topology, cluster.Member);
+        var health = new FakeHealth { Hash = (member, _) => new(member.Name == "infra0" ? 1u : 2u, 0, 1) };
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => InstallAsync(cluster, health));
+
+        Assert.Equal("EtcdDataDiffers", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task A_member_that_does_not_start_is_reported_with_the_last_error_in_its_log()
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+        cluster.Host.Write("/run/etcd.log", """2999-01-01T00:00:00Z stderr F {"level":"panic","msg":"invalid database"}""");
+        cluster.Host.Install("find", "case $* in */var/log/pods*) echo /run/etcd.log ;; *) exec /usr/bin/find \"$@\" ;; esac");
+
+        EtcdRun run = await InstallAsync(cluster, new FakeHealth { IsHealthy = (_, _) => false });
+
+        Assert.Equal((EtcdRunOutcome.Partial, "ClusterNotHealthy"), (run.Outcome, Assert.Single(_errors).ErrorId));
+        Assert.All([run.Reason, _errors[0].Message], text => Assert.Contains("invalid database", text, StringComparison.Ordinal));
+    }
+
+    private static async Task<TestCluster> CreateAsync(int members)
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = cluster.Topology with { InitialClusterToken = "first-build" };
+        return cluster;
+    }
+
+    private async Task<EtcdRun> InstallAsync(TestCluster cluster, FakeHealth health)
+    {
+        await using ClusterHosts hosts = cluster.Connections();
+        var settings = new RunSettings { HealthTimeout = TimeSpan.FromMilliseconds(1) };
+        var installer = new ClusterInstaller(
+            hosts, TestHost.RunOf("20261126T104227Z-00000002"), new RecordingJournal(), health, settings, TimeProvider.System);
+        EtcdRun? run = await installer.InstallAsync(
+            cluster.Request(), _ => Task.FromResult(true), checkHosts: false, cluster.Events, _errors.Add, TestContext.Current.CancellationToken);
+        Assert.Empty(cluster.Failures);
+        return run!;
+    }
+}

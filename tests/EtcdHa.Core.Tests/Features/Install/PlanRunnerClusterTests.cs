@@ -1,0 +1,189 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.Install;
+
+/// <summary>Plans of three hosts: what is done together, what one after the other, and what is not done any more when something fails.</summary>
+[Integration]
+public sealed class PlanRunnerClusterTests
+{
+    private readonly List<string> _placed = [];
+
+    [Fact]
+    public async Task Members_that_run_are_restarted_one_at_a_time_the_leader_last()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        Assert.Equal((3, true), (plan.Steps.Count(s => s.RestartsEtcd), plan.KeepsQuorum));
+        Assert.All(plan.Steps.Where(s => s.RestartsEtcd), s => Assert.Equal($"etcd on {s.Member} restarts; 2 of 3 stay, quorum 2", s.QuorumEffect));
+        EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0" });
+
+        Assert.Equal((EtcdRunOutcome.Completed, ""), (run.Outcome, run.Reason));
+        Assert.Equal(["infra1", "infra2", "infra0"], _placed);
+    }
+
+    [Fact]
+    public async Task When_the_cluster_does_not_become_healthy_again_no_further_member_is_touched()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, m) => _placed.Count == 0 || m.Name != "infra1" });
+
+        // Its old manifest is put back, so that it was restarted twice.
+        Assert.Equal(["infra1", "infra1"], _placed);
+        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
+        Assert.All(run.Steps.Where(r => r.Step.Member?.Name is "infra0" or "infra2" && r.Step.HostName is not null), r => Assert.Equal(EtcdPlanStepOutcome.Skipped, r.Outcome));
+        Assert.Contains(run.Steps, r => r.Error.StartsWith("not disturbed: infra1", StringComparison.Ordinal) || r.Error.Contains("infra1: down", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A10_An_old_etcd_that_the_kubelet_never_restarts_stops_the_run_however_healthy_it_is()
+    {
+        await using TestCluster cluster = await RunningAsync(hasKubelets: false);
+        string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
+
+        EtcdRun run = await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
+        Assert.Equal(("infra1", "EtcdNotBack"), (member.Name, Assert.IsType<EtcdTimeoutException>(error).ErrorId));
+        Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
+    }
+
+    [Fact]
+    public async Task A_member_that_does_not_serve_goes_first_and_no_other_is_touched_until_it_does()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (question, m) => question == 0 || m.Name != "infra2" });
+
+        Assert.Equal(["infra2"], _placed);
+        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+    }
+
+    // Such as after a quota of a few bytes: all endpoints answer, and no write is taken.
+    [Fact]
+    public async Task A_new_alarm_brings_the_old_manifest_back_and_no_other_member_is_touched()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        await cluster.RunAsync(plan, health: new FakeHealth { Alarms = () => _placed.Count > 0 ? ["NOSPACE"] : [] });
+
+        Assert.Equal(["infra1", "infra1"], _placed);
+        EtcdTimeoutException error = Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value);
+        Assert.Equal("EtcdOldManifestBack", error.ErrorId);
+        Assert.Contains("NOSPACE", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("infra2", null)]   // Another member's host dies: the one that was changed holds the quorum.
+    [InlineData(null, "3.99.0")]   // The old etcd would not start any more.
+    public async Task A_member_that_serves_with_its_new_manifest_keeps_it_where_the_old_one_would_do_harm(string? dies, string? version)
+    {
+        await using TestCluster cluster = await RunningAsync();
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        await cluster.RunAsync(plan, health: new FakeHealth
+        {
+            IsHealthy = (_, m) => _placed.Count == 0 || m.Name != dies,
+            Alarms = () => _placed.Count > 0 && dies is null ? ["NOSPACE"] : [],
+            ClusterVersion = version,
+        });
+
+        Assert.Equal(["infra1"], _placed);
+        Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+    }
+
+    [Fact]
+    public async Task A_plan_that_would_lose_the_quorum_now_and_did_not_when_it_was_made_is_refused()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        cluster.Chosen = [cluster.Topology.Members[0]];
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" }));
+
+        Assert.Equal("EtcdPlanDrifted", error.ErrorId);
+        Assert.Contains("would not any more: etcd on infra0 restarts; 1 of 3 stay, quorum 2: QUORUM IS LOST", error.Message, StringComparison.Ordinal);
+        Assert.Empty(_placed);
+    }
+
+    [Fact]
+    public async Task A_single_member_cannot_keep_a_quorum_and_is_restarted_where_the_plan_says_so()
+    {
+        await using TestCluster cluster = await RunningAsync(1);
+        EtcdPlan plan = await ChangedAsync(cluster);
+
+        Assert.False(plan.KeepsQuorum);
+        Assert.Contains("QUORUM IS LOST", plan.Summary, StringComparison.Ordinal);
+        Assert.Equal("etcd on infra0 restarts; 0 of 1 stay, quorum 1: QUORUM IS LOST until it is back", Assert.Single(plan.Steps, s => s.RestartsEtcd).QuorumEffect);
+        Assert.Equal(EtcdRunOutcome.Completed, (await cluster.RunAsync(plan, mayLoseQuorum: true)).Outcome);
+        Assert.Equal(["infra0"], _placed);
+    }
+
+    [Fact]
+    public async Task A_host_that_fails_does_not_keep_a_majority_from_starting_and_is_finished_by_the_next_run()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        cluster.StartKubelets(_placed);
+        EtcdPlan plan = await cluster.PlanAsync();
+        Fail(cluster["infra2"]);
+
+        EtcdRun run = await cluster.RunAsync(plan);
+
+        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal(["infra0", "infra1"], _placed.Order());
+        Assert.Equal(["infra2"], cluster.Failures.Keys.Select(m => m.Name));
+        cluster["infra2"].Uninstall("mv");
+        cluster.Failures.Clear();
+        Assert.Equal(EtcdRunOutcome.Completed, (await cluster.RunAsync(plan)).Outcome);
+        Assert.Equal("infra2", _placed[^1]);
+    }
+
+    [Fact]
+    public async Task A_new_cluster_is_not_started_on_a_minority()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        cluster.StartKubelets(_placed);
+        EtcdPlan plan = await cluster.PlanAsync();
+        Fail(cluster["infra1"]);
+        Fail(cluster["infra2"]);
+
+        EtcdRun run = await cluster.RunAsync(plan);
+
+        Assert.Empty(_placed);
+        Assert.Equal(
+            "not started: 1 of 3 members are ready, and a new cluster needs 2",
+            run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Phase == EtcdPlanPhase.StaticPod).Error);
+    }
+
+    private static void Fail(TestHost host) => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
+
+    private async Task<TestCluster> RunningAsync(int members = 3, bool hasKubelets = true)
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
+        cluster.Topology.Members.ToList().ForEach(m => cluster.StartEtcd(m.Name));
+        if (hasKubelets)
+        {
+            cluster.StartKubelets(_placed);
+        }
+
+        return cluster;
+    }
+
+    private static async Task<EtcdPlan> ChangedAsync(TestCluster cluster)
+    {
+        cluster.Topology = cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] };
+        return await cluster.PlanAsync();
+    }
+}

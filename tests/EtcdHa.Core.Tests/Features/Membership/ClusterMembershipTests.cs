@@ -1,0 +1,116 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Membership;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Host.DataDirectory;
+
+namespace EtcdHa.Core.Tests.Features.Membership;
+
+[Integration]
+public sealed class ClusterMembershipTests
+{
+    // Another run replaced the member while this one asked; or the new member's address is one of an old member's host.
+    [Fact]
+    public async Task A_host_is_cleared_only_once_the_cluster_has_no_member_with_its_data()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        await using ClusterHosts hosts = cluster.Connections();
+        EtcdTopology topology = cluster.Topology;
+        string wal = await GiveDataAsync(cluster);
+        string[] ids = [EtcdIds.Hex(WalBytes.Ids.MemberId), "1", "2"];
+        EtcdClusterMember[] members =
+            [.. topology.Members.Select((m, i) => new EtcdClusterMember(ids[i], m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))];
+        var health = new FakeHealth { Leader = "infra1", Members = members };
+        ClusterMembership membership = OfFirst(cluster, hosts, health);
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => membership.ClearHostAsync(isForGood: false, token));
+
+        Assert.Equal(("HostDataInUse", "manifest"), (error.ErrorId, cluster.Host.Read(MemberSteps.ManifestPath)));
+        Assert.True(File.Exists(cluster.Host[wal]));
+
+        health.Members = members[1..];
+        Assert.Equal(EtcdChange.MovedAside, (await membership.ClearHostAsync(isForGood: false, token))?.Status);
+        Assert.False(File.Exists(cluster.Host[wal]));
+    }
+    // Each member's address is right for itself, and of a cluster whose addresses all change none finds another.
+    [Fact]
+    public async Task Fault57_While_another_run_moves_a_member_none_is_moved()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        await using ClusterHosts hosts = cluster.Connections();
+        await using ClusterHosts others = cluster.Connections();
+        await GiveDataAsync(cluster);
+        others.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        await ClusterLock.AcquireAsync(others, cluster.Topology.Members, token);
+        ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
+
+        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(
+            () => membership.MoveAsync(EtcdIds.Hex(WalBytes.Ids.MemberId), cluster.Topology, certificates: null!, token));
+
+        Assert.Equal("HostLocked", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task Fault56_A_move_is_refused_before_the_member_list_changes_if_one_peer_cannot_reach_the_new_address()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        await using ClusterHosts hosts = cluster.Connections();
+        await GiveDataAsync(cluster);
+
+        // The hosts try the connection with bash. 124 is the exit code of a timeout.
+        cluster["infra1"].Install("bash", "echo 'Connection refused' >&2; exit 1");
+        cluster["infra2"].Install("bash", "exit 124");
+        ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
+
+        Assert.Null(await membership.MoveAsync(
+            EtcdIds.Hex(WalBytes.Ids.MemberId), cluster.Topology, certificates: null!, TestContext.Current.CancellationToken));
+
+        (EtcdMember peer, Exception error) = Assert.Single(cluster.Failures);
+        Assert.Equal(("infra2", "HostNotFit"), (peer.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
+    }
+
+    [Fact]
+    public async Task F02_No_member_joins_while_another_member_has_force_new_cluster()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(2);
+        await using ClusterHosts hosts = cluster.Connections();
+        cluster.Topology = cluster.Topology with { InitialClusterToken = "token" };
+        EtcdTopology forced = cluster.Topology with { ExtraArgs = [new("force-new-cluster", "true")] };
+        cluster["infra1"].Write(MemberSteps.ManifestPath, EtcdManifest.Write(forced, forced.Members[1]));
+        ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => membership.JoinAsync(TimeSpan.Zero, TestContext.Current.CancellationToken));
+
+        Assert.Equal("ForceNewClusterSet", error.ErrorId);
+    }
+
+    // The first member's host has its manifest and its data.
+    private static async Task<string> GiveDataAsync(TestCluster cluster)
+    {
+        cluster.Host.Unit();
+        cluster.Host.Write(MemberSteps.ManifestPath, "manifest");
+        string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";
+        cluster.Host.Write(wal, "");
+        await File.WriteAllBytesAsync(cluster.Host[wal], WalBytes.Head);
+        return wal;
+    }
+
+    private static ClusterMembership OfFirst(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
+    {
+        cluster.Chosen = [cluster.Member];
+        var settings = new RunSettings { HealthTimeout = TimeSpan.FromSeconds(1) };
+        return new ClusterMembership(
+            cluster.Request(), hosts, TestHost.RunOf("20261126T104227Z-00000003"), new RecordingJournal(), health, settings, cluster.Events, TimeProvider.System)
+        {
+            FinishCommand = "",
+        };
+    }
+}

@@ -1,0 +1,27 @@
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.Preflight;
+
+[Integration]
+public sealed class DiskVerdictTests : PreflightTest
+{
+    [Theory]
+    [InlineData("0.0099", "0.5", EtcdCheckSeverity.Passed)]
+    [InlineData("9.1e-05", "0.5", EtcdCheckSeverity.Passed)]
+    [InlineData("0.02", "0.002", EtcdCheckSeverity.Passed)]
+    [InlineData("0.011", "0.011", EtcdCheckSeverity.Warning)]
+    [InlineData("10.001", "1.0", EtcdCheckSeverity.Error)]
+    public async Task Only_ten_writes_within_the_limit_of_one_spare_the_measurement(string ten, string one, EtcdCheckSeverity expected)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Install("dd", $"""
+            case $* in *dsync*) took={ten} ;; *notrunc*) took={one} ;; *) exec /usr/bin/dd "$@" ;; esac
+            echo "2300 bytes copied, $took s, 1 MB/s" >&2
+            """);
+        EtcdTopology topology = NewCluster();
+
+        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(topology, new(IsVerdictEnough: true), null, Host(topology, 0, host));
+
+        Assert.Equal(expected, Of(rows, EtcdHostCheckKind.DiskLatency).Single().Severity);
+    }
+}

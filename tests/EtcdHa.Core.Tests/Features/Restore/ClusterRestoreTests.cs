@@ -1,0 +1,122 @@
+using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Documents.Snapshots;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Staging;
+
+namespace EtcdHa.Core.Tests.Features.Restore;
+
+/// <summary>Whom a restore leaves alone, what it takes, and what it proves.</summary>
+public sealed class ClusterRestoreTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Integration]
+    [Fact]
+    public async Task Fault72_A_cluster_that_came_alive_while_the_question_was_open_is_not_ended()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        EtcdTopology topology = cluster.Topology;
+        await cluster.CareAsync(async (hosts, health, _, events) =>
+        {
+            var settings = new RunSettings { Governor = new GovernorSettings { Health = TimeSpan.FromSeconds(10) } };
+            var restore = new ClusterRestore(
+                new PlanRequest(topology, topology.Members, cluster.StagingPath, new()), new("infra0") { Survivor = topology.Members[0] }, [], hosts,
+                TestHost.RunOf("20261126T104227Z-00000002"), new RecordingJournal(), health, settings, events, TimeProvider.System);
+            int[] away = [1, 2];
+            foreach (int member in away)
+            {
+                cluster.Signal(member, "STOP");
+                Directory.Move(cluster[member]["/var/lib/etcd/member/wal"], cluster[member]["/var/lib/away"]);
+            }
+
+            Assert.Contains("infra0, infra1, infra2 from the data of infra0", await restore.LookAsync(Token), StringComparison.Ordinal);
+            foreach (int member in away)
+            {
+                Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd/member/wal"]);
+                cluster.Signal(member, "CONT");
+            }
+
+            await cluster.RequireHealthyAsync();
+            EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => restore.RunAsync(mayKeepRevision: false, Token));
+
+            Assert.Equal("EtcdStillServes", error.ErrorId);
+            Assert.True(cluster.IsSameProcess(0));
+        });
+    }
+
+    [Fact]
+    public void Revisions_only_grow_whatever_is_restored_after_what_and_also_by_a_clock_that_is_behind_the_data()
+    {
+        var now = new DateTimeOffset(2026, 12, 24, 0, 0, 0, TimeSpan.Zero);
+        long seen = 900_000_000;
+        foreach (long? snapshot in new long?[] { 500, 500, null, 400 })
+        {
+            long revision = snapshot ?? seen;
+            long first = revision + RestoreRevisions.After(revision, now).RaiseOf(revision);
+            Assert.True(first > seen, $"{first} after {seen}");
+            (now, seen) = (now.AddSeconds(60), first + (60 * 50_000));
+        }
+
+        Assert.Equal(seen + 1_000_000_000, 400 + RestoreRevisions.After(seen, DateTimeOffset.UnixEpoch).RaiseOf(400));
+    }
+
+    [Fact]
+    public void The_restored_cluster_lists_the_planned_members_and_no_others()
+    {
+        EtcdTopology topology = Samples.Page() with { InitialClusterToken = "new" };
+        EtcdQuorumMember[] all =
+        [
+            .. topology.Members.Reverse().Select(m => new EtcdQuorumMember
+            {
+                Name = m.Name, Id = EtcdIds.Hex(EtcdIds.MemberId(topology, m)), PeerUrls = [m.PeerUrl(topology)], Service = default,
+            }),
+        ];
+        EtcdQuorum planned = new() { Topology = topology, Members = all, IsListKnown = true };
+        EtcdQuorumMember old = all[0] with { Id = "1" };
+        EtcdQuorumMember[][] others = [all[1..], [old, .. all], [old, .. all[1..]], [all[0] with { IsLearner = true }, .. all[1..]]];
+
+        ClusterRestore.RequirePlanned(planned);
+        Assert.All(
+            others.Select(list => planned with { Members = list }).Append(planned with { IsListKnown = false }),
+            found => Assert.Equal("RestoredMembersDiffer", ErrorOf(() => ClusterRestore.RequirePlanned(found))));
+    }
+
+    [Theory, InlineData(0, null), InlineData(32, null), InlineData(8192, "SnapshotNotFit")]
+    public void A_foreign_or_unsealed_file_is_taken_only_where_that_is_allowed_and_a_damaged_one_never(int cut, string? whenAllowed)
+    {
+        using var files = new TemporaryFolder();
+        File.WriteAllBytes(files["a.db"], SnapshotReaderTests.Bytes("3.5.30")[..^cut]);
+        using FileStream file = File.OpenRead(files["a.db"]);
+        EtcdTopology topology = Samples.Page() with { Members = [new("other", "192.0.2.1")] };
+
+        Assert.Equal("SnapshotNotFit", ErrorOf(() => RestoreSource.Of(file, topology, mayBeUnproven: false, Token)));
+        Assert.Equal(whenAllowed, ErrorOf(() => RestoreSource.Of(file, topology, mayBeUnproven: true, Token)));
+    }
+
+    [Fact]
+    public async Task A_survivors_damaged_database_is_refused_and_nothing_of_it_stays_here()
+    {
+        using var files = new TemporaryFolder();
+        string folder = Directory.CreateDirectory(files["staging"]).FullName;
+        byte[] bytes = SnapshotReaderTests.Bytes("3.5.30")[..^32];
+        bytes.AsSpan(8192).Clear();
+        RestoreFile database = new(
+            bytes.Length, Convert.ToHexStringLower(SHA256.HashData(bytes)), (_, _, _) => Task.FromResult<ReadOnlyMemory<byte>>(bytes));
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => new RestoreSource("infra0").FetchAsync(database, folder, Token));
+
+        Assert.Equal("SurvivorDamaged", error.ErrorId);
+        Assert.Empty(Directory.GetFiles(folder));
+    }
+
+    private static string? ErrorOf(Action action) => ((EtcdClusterException?)Record.Exception(action))?.ErrorId;
+}

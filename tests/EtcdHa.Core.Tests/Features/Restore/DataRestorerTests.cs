@@ -1,0 +1,99 @@
+using System.Security.Cryptography;
+using System.Text;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Features.Restore;
+
+/// <summary>What a restore does with the files of a host made of this machine's own shell.</summary>
+[Integration]
+public sealed class DataRestorerTests
+{
+    private const string Folder = "/var/lib/etcd/restore";
+
+    private static readonly EtcdTopology Topology = Samples.Page() with { InitialClusterToken = "new" };
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task New_data_takes_the_place_of_the_old_also_where_the_log_lies_beside_the_database_and_the_member_was_stopped()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/var/lib/etcd/member/snap/db", "old");
+        host.Write("/var/lib/etcd/wal/0.wal", "old");
+        host.Write(MemberSteps.StoppedManifestPath, "manifest");
+        host.Write(Folder + "/data/member/snap/db", "new");
+        host.Write(Folder + "/data/member/wal/0.wal", "new");
+
+        await On(host, Topology with { ExtraArgs = [new("wal-dir", "/var/lib/etcd/wal")] }).PutAsync(Token);
+
+        Assert.Equal(("new", "new"), (host.Read("/var/lib/etcd/member/snap/db"), host.Read("/var/lib/etcd/wal/0.wal")));
+        Assert.False(Directory.Exists(host["/var/lib/etcd/member/wal"]));
+        Assert.Equal("old", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "wal.2*")) + "/0.wal", Token));
+        Assert.Single(Directory.GetFiles(host["/etc/kubernetes"], "etcd.yaml.stopped.2*"));
+        Assert.False(File.Exists(host[MemberSteps.StoppedManifestPath]));
+    }
+
+    [Fact]
+    public async Task A_folder_of_that_name_that_no_restore_made_is_kept()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write(Folder + "/backup.db", "precious");
+
+        await On(host).MarkAsync("source", new(7, 900), Token);
+
+        Assert.Equal("precious", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "restore.2*")) + "/backup.db", Token));
+        Assert.Equal("new|source|7|900\n", host.Read(Folder + "/mark"));
+    }
+
+    [Fact]
+    public async Task What_an_interrupted_restore_made_is_gone_on_with_only_when_it_is_of_the_same_file()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        DataRestorer restorer = On(host);
+        await restorer.MarkAsync("infra0", new(7, 900), Token);
+        await restorer.KeepOnlyOfAsync(Of("then"), Token);
+        host.Write(Folder + "/snapshot.db", "then");
+        host.Write(Folder + "/data/member/snap/db", "made of it");
+
+        await restorer.KeepOnlyOfAsync(Of("then"), Token);
+        Assert.Equal((true, true), await LeftAsync());
+        await restorer.KeepOnlyOfAsync(Of("now"), Token);
+        Assert.Equal((false, false), await LeftAsync());
+
+        host.Write(Folder + "/snapshot.db", "later");
+        await restorer.KeepOnlyOfAsync(Of("later"), Token);
+        Assert.Equal((true, false), await LeftAsync());
+
+        async Task<(bool, bool)> LeftAsync()
+        {
+            RestoreMark? mark = await host.Session.AskAsync(RestoreMark.Query(Topology), Token);
+            Assert.Equal(new(7, 900), mark!.Revisions);
+            return (mark.HasFile, mark.IsReady);
+        }
+    }
+
+    [Fact]
+    public async Task An_end_that_was_interrupted_is_gone_on_with()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/var/lib/etcd/member/snap/db", "new");
+        DataRestorer restorer = On(host);
+        await restorer.MarkAsync("source", new(7, 900), Token);
+        await RestoreMark.RemoveFolderAsync(host.Session, Topology, Token);
+
+        await restorer.MarkStartedAsync(Token);
+        await RestoreMark.RemoveFolderAsync(host.Session, Topology, Token);
+
+        Assert.False(Directory.Exists(host[Folder]));
+    }
+
+    private static DataRestorer On(TestHost host, EtcdTopology? topology = null) => new(host.Session, TestHost.Site(topology ?? Topology));
+
+    private static RestoreFile Of(string content)
+        => new(content.Length, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content))), (_, _, _) => throw new NotSupportedException());
+}

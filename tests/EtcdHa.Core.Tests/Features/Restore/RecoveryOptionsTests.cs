@@ -1,0 +1,49 @@
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Features.Maintenance;
+
+namespace EtcdHa.Core.Tests.Features.Restore;
+
+[Integration]
+public sealed class RecoveryOptionsTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Fault76_The_newest_data_comes_first_a_survivors_or_a_snapshots()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        (EtcdTopology topology, EtcdMember member) = (cluster.Topology, cluster.Topology.Members[0]);
+        await cluster.CareAsync(async (hosts, health, _, _) =>
+        {
+            EtcdSnapshot older = await WriteAndSaveAsync("older");
+            EtcdSnapshot same = await WriteAndSaveAsync("same");
+            EtcdSnapshot newer = same with { Path = "newer", Revision = 500 };
+            EtcdSnapshot foreign = same with { Path = "foreign", Revision = 900, Members = [new("1", "a") { PeerUrls = ["https://a:1"] }] };
+            cluster.Signal(0, "KILL");
+            File.SetLastWriteTimeUtc(older.Path, DateTime.UtcNow.AddHours(1));
+            var options = new RecoveryOptions(topology, hosts, health, TimeProvider.System);
+
+            EtcdRecoveryOption[] found = [.. (await options.FindAsync([foreign, older, newer], Token)).Skip(1)];
+
+            Assert.Equal(["newer", "infra0", older.Path, "foreign"], found.Select(o => o.Source));
+            Assert.Equal((same.Revision, same.ConsistentIndex, same.Term), (found[1].Revision, found[1].Index, found[1].Term));
+            Assert.EndsWith($"after revision {older.Revision} and up to 500 at least", found[2].Loses, StringComparison.Ordinal);
+            Assert.Equal((EtcdRecoveryWay.None, ""), (found[3].Way, found[3].Command));
+
+            cluster[0].Write("/var/lib/etcd/member/snap/db", "damaged");
+            Assert.Equal([older.Path, "infra0"], (await options.FindAsync([older], Token)).Skip(1).Select(o => o.Source));
+
+            async Task<EtcdSnapshot> WriteAndSaveAsync(string name)
+            {
+                for (int i = 0; i < 10; i++)
+                {
+                    await health.CallAsync(topology, member, DataCareTests.Put(name, 100_000), Token);
+                }
+
+                return await SnapshotDownload.SaveAsync(health, topology, member, Path.Combine(cluster.StagingPath, name), null, Token);
+            }
+        });
+    }
+}

@@ -1,0 +1,23 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Restore;
+
+namespace EtcdHa.Core.Tests.Features.Restore;
+
+public sealed class RestoreApiServersTests
+{
+    [Fact]
+    public async Task An_unreachable_control_plane_host_is_a_warning_before_the_restore_and_an_error_after_it()
+    {
+        var topology = new EtcdTopology { KubernetesVersion = "v1.33.13", Members = [new("infra0", "10.0.0.6")], ControlPlane = [new("cp1")] };
+        List<string> warnings = [];
+        await using var servers = new RestoreApiServers(
+            topology, (host, _) => throw new EtcdSshException("SshConnectionLost", host), TimeSpan.Zero, new RunEvents { Warning = warnings.Add },
+            TimeProvider.System);
+
+        await servers.InspectAsync(TestContext.Current.CancellationToken);
+        await servers.RestartAsync(TestContext.Current.CancellationToken);
+
+        Assert.Contains("cp1", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Equal("RestoredWithoutApiServers", servers.Failure?.ErrorId);
+    }
+}

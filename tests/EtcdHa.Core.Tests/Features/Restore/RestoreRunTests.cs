@@ -1,0 +1,271 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Documents.Snapshots;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Features.Restore;
+
+/// <summary>Runs a whole restore with the real host scripts. etcd and etcdutl are fakes. infra0 has data, and infra1 has lost its data.</summary>
+[Integration]
+public sealed class RestoreRunTests : IAsyncDisposable
+{
+    private const string CaKey = "/etc/kubernetes/pki/etcd/ca.key";
+
+    // The fake etcdutl logs its restores in the first file, and fails while the second file exists.
+    private const string RestoreLog = "/run/restores";
+    private const string RestoreFails = "/run/restore-fails";
+
+    private static readonly byte[] Snapshot = SnapshotReaderTests.Bytes("3.5.30");
+
+    private readonly List<Socket> _sockets = [];
+    private readonly FakeEtcdClient _etcd = new();
+    private readonly ConcurrentQueue<string> _warnings = [];
+    private TestCluster? _cluster;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private TestCluster Cluster => _cluster!;
+
+    private TestHost[] Hosts => [.. Cluster.Topology.Members.Select(m => Cluster[m.Name])];
+
+    private RestoreSource Survivor => new("infra0") { Survivor = Cluster.Member };
+
+    private string[] FailedMembers => [.. Cluster.Failures.Keys.Select(m => m.Name)];
+
+    [Fact]
+    public async Task D1_The_survivor_is_stopped_only_after_the_members_without_data_are_disabled()
+    {
+        await BuildAsync();
+        Hosts[1].Install("mv", $"case $* in *{MemberSteps.ManifestPath}*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
+
+        Assert.Null(await RestoreAsync(Survivor));
+
+        Assert.Equal(["infra1"], FailedMembers);
+        Assert.True(HasManifest(Hosts[0]));
+
+        // This run ends after the survivor was stopped. No host may have a manifest that bootstraps an empty cluster.
+        Hosts[1].Uninstall("mv");
+        Hosts[0].Write(RestoreFails, "");
+        Assert.Null(await RestoreAsync(Survivor));
+
+        Assert.Equal(["infra0"], FailedMembers);
+        Assert.DoesNotContain(Hosts, HasManifest);
+
+        File.Delete(Hosts[0][RestoreFails]);
+        Assert.NotNull(await RestoreAsync(Survivor));
+
+        Assert.All(Hosts, host => Assert.Equal(Snapshot[..^32], File.ReadAllBytes(host[HostDatabase.PathOf(Cluster.Topology)])));
+        Assert.All(Hosts, host => Assert.Contains("--initial-cluster-state=existing", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Fault75_A_restore_that_cannot_raise_revisions_is_refused_before_a_member_is_stopped_unless_it_is_allowed()
+    {
+        await BuildAsync(canRaiseRevision: false);
+
+        Assert.Null(await RestoreAsync(Survivor));
+
+        Assert.Equal(["RestoreKeepsRevision", "RestoreKeepsRevision"], Cluster.Failures.Values.Select(e => ((EtcdHaException)e).ErrorId));
+        Assert.All(Hosts, host => Assert.True(HasManifest(host)));
+
+        Assert.NotNull(await RestoreAsync(Survivor, mayKeepRevision: true));
+
+        Assert.Contains(_warnings, warning => warning.Contains("Revisions", StringComparison.Ordinal));
+        Assert.All(Hosts, host => Assert.DoesNotContain("--bump-revision", host.Read(RestoreLog), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Faults73_74_An_interrupted_restore_resumes_with_the_same_token_and_disarms_the_alarm_of_the_snapshot()
+    {
+        await BuildAsync();
+        await using FileStream file = OpenSnapshot();
+        RestoreSource source = RestoreSource.Of(file, Cluster.Topology, mayBeUnproven: true, Token);
+        Hosts[1].Write(RestoreFails, "");
+        Assert.Null(await RestoreAsync(source));
+        string first = Hosts[0].Read(RestoreLog);
+        File.Delete(Hosts[1][RestoreFails]);
+        _etcd.HasNoSpaceAlarm = true;
+
+        EtcdClusterRestore restored = Assert.IsType<EtcdClusterRestore>(await RestoreAsync(source));
+
+        Assert.Equal(first, Hosts[0].Read(RestoreLog));
+        Assert.NotEqual(Cluster.Topology.InitialClusterToken, restored.Topology.InitialClusterToken);
+        Assert.All(Hosts, host => Assert.Matches(
+            $"--initial-cluster-token={restored.Topology.InitialClusterToken} .*--bump-revision=[0-9]{{10,}} --mark-compacted", host.Read(RestoreLog)));
+        Assert.False(_etcd.HasNoSpaceAlarm);
+        Assert.All(Hosts, host => Assert.False(Directory.Exists(host[RestoreMark.Folder(Cluster.Topology)])));
+    }
+
+    [Fact]
+    public async Task Restored_data_that_fills_the_quota_keeps_its_alarm_and_the_new_cluster_ID_is_recorded()
+    {
+        await BuildAsync();
+        (_etcd.HasNoSpaceAlarm, _etcd.DbSize) = (true, EtcdQuota.Of(Cluster.Topology, Cluster.Member));
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => RestoreAsync(Survivor));
+
+        Assert.Equal(("RestoredWithoutSpace", true), (error.ErrorId, _etcd.HasNoSpaceAlarm));
+        Assert.Equal(_etcd.Running!.ClusterId, StagedTopology.Read(Cluster.StagingPath).ClusterId);
+    }
+
+    [Fact]
+    public async Task K5_H1_A_restore_installs_the_backup_timers_and_the_kubelet_settings_and_copies_no_CA_key()
+    {
+        await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost, Kubelet = new() { Settings = """{"maxPods":17}""" } });
+        Cluster.Topology = Cluster.Topology with { BackupSchedule = new() };
+        File.Delete(Hosts[1][KubeletOptions.DefaultConfigPath]);
+
+        Assert.NotNull(await RestoreAsync(Survivor));
+
+        Assert.All(Hosts, host => Assert.Equal((true, 1, false), (host.IsBackupTimerActive(), host.BackupsStarted(), File.Exists(host[CaKey]))));
+        Assert.All(Hosts, host => Assert.Contains("maxPods: 17", host.Read(KubeletOptions.DefaultConfigPath), StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("infra2", "", "HostMayServe")]
+    [InlineData("infra2", "infra2", null)]
+    [InlineData("infra1 infra2", "infra1 infra2", "RestoreWithoutQuorum")]
+    public async Task A_restore_leaves_out_only_a_minority_of_hosts_that_are_named_as_lost(string unreachable, string lost, string? expected)
+    {
+        _cluster = await TestCluster.CreateAsync(3);
+        Cluster.Topology = Cluster.Topology with { InitialClusterToken = "first-build" };
+        var folder = new StagingFolder(Cluster.StagingPath);
+        await folder.Authority.EnsureAsync(Cluster.Topology, DateTimeOffset.UtcNow, Token);
+        await folder.Certificates(Cluster.Topology, Cluster.Member, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.All, Token);
+        Cluster.Host.WriteWal(Cluster.Topology, Cluster.Member);
+        Array.ForEach(unreachable.Split(' '), member => Cluster[member].Install("sudo", "exit 1"));
+        await using ClusterHealth health = Health(Cluster.Hosts);
+
+        Exception? error = await Record.ExceptionAsync(() => Restore(Survivor, Cluster.Hosts, health, lost.Split(' ')).LookAsync(Token));
+
+        Assert.Equal(expected, error is null ? null : Assert.IsType<EtcdClusterException>(error).ErrorId);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _sockets.ForEach(socket => socket.Dispose());
+        await (_cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    private static bool HasManifest(TestHost host) => File.Exists(host[MemberSteps.ManifestPath]);
+
+    private FileStream OpenSnapshot()
+    {
+        File.WriteAllBytes(Cluster.StagingPath + ".db", Snapshot);
+        return File.OpenRead(Cluster.StagingPath + ".db");
+    }
+
+    private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true)
+    {
+        _cluster = await TestCluster.CreateAsync(2);
+
+        // Preflight requires free ports, and all tests share this machine's network.
+        EtcdTopology topology = Cluster.Topology with { ClientPort = 10379, PeerPort = 10380, MetricsPort = 10381 };
+        Cluster.Topology = change?.Invoke(topology) ?? topology;
+        foreach (EtcdMember member in Cluster.Topology.Members)
+        {
+            PassPreflight(Cluster[member.Name], member);
+            InstallEtcdutl(Cluster[member.Name], canRaiseRevision);
+            Cluster[member.Name].EmulateBackupTimer();
+            Cluster[member.Name].SkipStopDelay();
+        }
+
+        Cluster.Topology = (await Cluster.RunAsync(await Cluster.PlanAsync())).Topology;
+        Cluster.Host.WriteWal(Cluster.Topology, Cluster.Member);
+        string database = HostDatabase.PathOf(Cluster.Topology);
+        Cluster.Host.Write(database, "");
+
+        // A member's database is a snapshot without the checksum at its end.
+        await File.WriteAllBytesAsync(Cluster.Host[database], Snapshot[..^32], Token);
+    }
+
+    private void PassPreflight(TestHost host, EtcdMember member)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        _sockets.Add(socket);
+        Directory.CreateDirectory(host["/run/containerd"]);
+        socket.Bind(new UnixDomainSocketEndPoint(host["/run/containerd/containerd.sock"]));
+        host.Install("containerd", "[ \"$1\" = --version ] && echo containerd github.com/containerd/containerd 1.7.24");
+        host.Write("/run/init-name", "systemd\n");
+        host.Around($"{File.ReadAllText(Path.Combine(host.Root, "before")).TrimEnd()} && mount --bind /run/init-name /proc/1/comm");
+        host.Install("ip", $"echo '2: eth0 inet {member.Address}/24'");
+        host.Install("dd", "case $1 in if=/dev/zero) echo '23000 bytes copied, 0.001 s' ;; *) exec /usr/bin/dd \"$@\" ;; esac");
+        host.Install("systemd-socket-activate", "exit 1");
+
+        // Preflight tries connections with bash.
+        host.Install("bash", "exit 0");
+    }
+
+    private void InstallEtcdutl(TestHost host, bool canRaiseRevision)
+    {
+        host.Install("crictl", "echo present");
+        host.Install("ctr", $"""
+            case $* in
+                *--help) echo {(canRaiseRevision ? "--bump-revision" : "--data-dir")} ;;
+                *'snapshot restore'*)
+                    [ ! -e {RestoreFails} ] || exit 1
+                    echo "$*" >> {RestoreLog}
+                    cd {RestoreMark.Folder(Cluster.Topology)} && mkdir -p making/member/snap && cp snapshot.db making/member/snap/db ;;
+            esac
+            """);
+    }
+
+    private async Task<EtcdClusterRestore?> RestoreAsync(RestoreSource source, bool mayKeepRevision = false)
+    {
+        Cluster.Failures.Clear();
+        await using ClusterHosts hosts = Cluster.Connections();
+        await using ClusterHealth health = Health(hosts);
+        EtcdClusterRestore? result = await Restore(source, hosts, health, lost: []).RunAsync(mayKeepRevision, Token);
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', Cluster.Failures.Values.Select(error => error.Message)));
+        return result;
+    }
+
+    private ClusterHealth Health(ClusterHosts hosts) => new(
+        new HealthProbe(_etcd, null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true))),
+        hosts,
+        Cluster.StagingPath,
+        HangGuard.Limit);
+
+    private ClusterRestore Restore(RestoreSource source, ClusterHosts hosts, ClusterHealth health, string[] lost) => new(
+        Cluster.Request(),
+        source,
+        lost,
+        hosts,
+        new HostRun(RunIdentity.OfThisProcess("Restore-EtcdCluster", DateTimeOffset.UtcNow).On(Cluster.Topology), OperationLog.Silent),
+        new RecordingJournal(),
+        health,
+        new RunSettings { Governor = new GovernorSettings { Steady = TimeSpan.Zero } },
+        new RunEvents { HostFailed = Fail, Warning = _warnings.Enqueue },
+        TimeProvider.System)
+    {
+        // The fake etcdutl cannot compute the new IDs, so the logs are written just before the members start.
+        Staged = restored =>
+        {
+            _etcd.Running = restored;
+            restored.Members.ToList().ForEach(member => Cluster[member.Name].WriteWal(restored, member));
+        },
+    };
+
+    private void Fail(EtcdMember member, Exception error)
+    {
+        lock (Cluster.Failures)
+        {
+            Cluster.Failures[member] = error;
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using System.Text;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Transport.Ssh;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Tests.Features.Status;
+
+/// <summary>Many clusters at the same time, one of them real.</summary>
+[Integration]
+public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
+{
+    [Fact]
+    public async Task Fault81_A_cluster_is_Ok_beside_99_that_are_silent_dead_or_lying()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        EtcdTopology real = cluster.Topology with { Name = "real" };
+        await using TestListener silent = TestListener.Silent();
+        await using TestListener garbage = TestListener.Start(
+            (stream, stop) => stream.WriteAsync(Encoding.ASCII.GetBytes(new string('x', 1000)), stop).AsTask());
+        EtcdTopology At(int port) => real with { Members = [new EtcdMember("infra0", "127.0.0.1") { ClientPort = port, PeerPort = port }] };
+        EtcdTopology[] all =
+        [
+            .. Enumerable.Range(0, 99).Select(i => (i % 4) switch
+            {
+                0 => At(silent.Address.Port),
+                1 => At(port: 1),
+                2 => At(garbage.Address.Port),
+                _ => real with { ClusterId = "beef" },
+            } with { Name = $"c{i}" }),
+            real,
+        ];
+        var time = TimeSpan.FromSeconds(20);
+        var reader = new ClusterStatusReader(
+            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], time, TimeProvider.System);
+        ConcurrentBag<EtcdClusterStatus> rows = [];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = TestContext.Current.CancellationToken };
+
+        await Parallel.ForEachAsync(all, options, async (topology, token) => rows.Add(await reader.ReadAsync(topology, cluster.StagingPath, token)));
+
+        foreach (IGrouping<string, EtcdClusterStatus> same in rows.GroupBy(r => $"{r.State} {r.Reason}"))
+        {
+            output.WriteLine($"{same.Count()} {same.Key}");
+        }
+
+        Assert.Equal(100, rows.DistinctBy(r => r.Cluster).Count());
+        EtcdClusterStatus right = Assert.Single(rows, r => r.State != EtcdClusterState.Unknown);
+        Assert.Equal(("real", EtcdClusterState.Ok, "", 3, 1), (right.Cluster, right.State, right.Reason, right.Healthy, right.SpareFailures));
+        Assert.All(rows.Where(r => r != right), r => Assert.NotEmpty(r.Reason));
+    }
+
+    [Fact]
+    public async Task A_member_that_hangs_puts_its_cluster_at_risk_and_two_are_its_quorum()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        var reader = new ClusterStatusReader(
+            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], TimeSpan.FromSeconds(15), TimeProvider.System);
+
+        cluster.Signal(0, "STOP");
+        EtcdClusterStatus one = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
+        cluster.Signal(1, "STOP");
+        EtcdClusterStatus two = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
+
+        Assert.Equal((EtcdClusterState.AtRisk, 2, 0), (one.State, one.Healthy, one.SpareFailures));
+        Assert.Equal((EtcdClusterState.NoQuorum, 0), (two.State, two.Healthy));
+    }
+
+    [Fact]
+    public async Task Through_SSH_one_login_a_host_is_enough_and_none_outlives_the_answer()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        ConcurrentBag<Host> hosts = [];
+        var connector = new FakeSshConnector(_ =>
+        {
+            var host = new Host();
+            hosts.Add(host);
+            return host;
+        });
+        using var shared = new SshConnectionPool(keepsIdle: false);
+        var reader = new ClusterStatusReader(
+            shared.Through(_ => connector), throughSsh: true, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [],
+            TimeSpan.FromSeconds(60), TimeProvider.System);
+
+        EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
+
+        Assert.Equal((EtcdClusterState.Ok, ""), (status.State, status.Reason));
+        Assert.Equal(3, hosts.Count);
+        Assert.All(hosts, host => Assert.True(host.IsClosed));
+    }
+
+    [Fact]
+    public async Task F02_A_member_that_runs_with_force_new_cluster_is_a_problem()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(1, null, "--force-new-cluster");
+        var reader = new ClusterStatusReader(
+            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
+            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], HangGuard.Limit,
+            TimeProvider.System);
+
+        EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
+
+        Assert.Contains("--force-new-cluster", status.Reason, StringComparison.Ordinal);
+    }
+
+    private sealed class Host : ISshTransport
+    {
+        public bool IsClosed { get; private set; }
+
+        public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
+            => throw new EtcdHostException("RemoteToolMissing", "fake", "sh");
+
+        public async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(host, port, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            IsClosed = true;
+            return ValueTask.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,196 @@
+using EtcdHa.Core.Features.Status;
+using static EtcdHa.EtcdClusterState;
+
+namespace EtcdHa.Core.Tests.Features.Status;
+
+/// <summary>The states, by the arithmetic of the quorum, and what is told beside them.</summary>
+public sealed class ClusterStatusTests
+{
+    internal static readonly DateTimeOffset Now = new(2026, 12, 23, 8, 0, 0, TimeSpan.Zero);
+
+    private static EtcdEndpointHealth Health { get; } = new()
+    {
+        Endpoint = "https://10.0.0.6:2379",
+        Healthy = true,
+        HasQuorum = true,
+        Took = default,
+        Version = "3.5.33",
+        MemberId = "1",
+        ClusterId = "c1",
+        LeaderId = "1",
+        IsLeader = false,
+        IsLearner = false,
+        RaftIndex = 10000,
+        RaftAppliedIndex = 10000,
+        DbSize = 20480,
+        CertificateNotAfter = Now.AddDays(300),
+    };
+
+    // S serves, N does not, ? could not be asked, L was reached and has no leader, T has one and did not
+    // answer in time.
+    [Theory]
+    [InlineData("SSS", Ok, 1)]
+    [InlineData("SSSSS", Ok, 2)]
+    [InlineData("SSSSN", Degraded, 1)]
+    [InlineData("SSSS?", Degraded, 1)]
+    [InlineData("SSN", AtRisk, 0)]
+    [InlineData("SS?", AtRisk, 0)]
+    [InlineData("S", AtRisk, 0)]
+    [InlineData("SS", AtRisk, 0)]
+    [InlineData("NNN", NoQuorum, 0)]
+    [InlineData("NN?", NoQuorum, 0)]
+    [InlineData("L??", NoQuorum, 0)]
+    [InlineData("TTT", Unknown, 0)]
+    [InlineData("TTL", Unknown, 0)]
+    [InlineData("N??", Unknown, 0)]
+    [InlineData("???", Unknown, 0)]
+    public void A_state_is_the_arithmetic_of_the_quorum(string members, EtcdClusterState state, int spare)
+    {
+        EtcdClusterStatus status = Status(members);
+
+        Assert.Equal((state, spare), (status.State, status.SpareFailures));
+        Assert.Equal(state == Ok, status.Reason.Length == 0);
+    }
+
+    [Fact]
+    public void What_nobody_told_is_unknown_although_a_member_serves()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsListKnown = false }, null, [], Now);
+
+        Assert.Equal((Unknown, "no member told who the members are"), (status.State, status.Reason));
+    }
+
+    public static TheoryData<string, EtcdEndpointHealth, EtcdClusterState, string> Troubles { get; } = new()
+    {
+        { "alarm", Health with { Alarms = ["NOSPACE"] }, AtRisk, "" },
+        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database has 1.7 kB of 2.0 kB" },
+        { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "a member is 6000 entries behind" },
+        { "versions", Health with { Version = "3.6.14" }, Degraded, "the members run 3.5.33 and 3.6.14" },
+        { "patches", Health with { Version = "3.5.34" }, Ok, "" },
+        { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate ends 2027-01-21 08:00:00 UTC" },
+        { "alarms not read", Health with { Healthy = false, Error = "Unable to fetch the alarm list" }, Degraded, "infra0: Unable to fetch the alarm list" },
+        { "no status", Health with { MemberId = null }, Degraded, "infra0: it serves and told no status" },
+        { "no version", Health with { Version = "lies" }, Degraded, "the members run 3.5.33 and lies" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Troubles))]
+    public void One_member_is_enough_for_trouble(string what, EtcdEndpointHealth health, EtcdClusterState state, string reason)
+    {
+        EtcdQuorum quorum = Quorum("SSS");
+        EtcdClusterStatus status = ClusterStatus.Of(
+            quorum with { Members = [quorum.Members[0] with { Health = health }, .. quorum.Members.Skip(1)] }, null, [], Now);
+
+        Assert.True((state, reason) == (status.State, status.Reason), $"{what}: {status.State}, {status.Reason}");
+    }
+
+    [Fact]
+    public void A_busy_member_that_is_alone_is_not_behind()
+    {
+        EtcdQuorum quorum = Quorum("S");
+        EtcdClusterStatus status = ClusterStatus.Of(
+            quorum with { Members = [quorum.Members[0] with { Health = Health with { RaftAppliedIndex = 10001 } }] }, null, [], Now);
+
+        Assert.Equal(0ul, status.Lag);
+    }
+
+    [Fact]
+    public void A_member_that_only_the_topology_has_is_told()
+    {
+        EtcdQuorum quorum = Quorum("SSSSS");
+        EtcdClusterStatus status = ClusterStatus.Of(quorum with { Members = [.. quorum.Members.Take(4)] }, null, [], Now);
+
+        Assert.Equal((Degraded, 4, "infra4 is in the topology and not a member"), (status.State, status.Voters, status.Reason));
+    }
+
+    [Fact]
+    public void One_without_a_leader_does_not_say_that_the_others_are_lost()
+    {
+        Assert.StartsWith("infra0: no leader, and no other member could be asked", Status("L??").Reason, StringComparison.Ordinal);
+        Assert.StartsWith("the quorum is lost", Status("NNN").Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_joins_is_told_and_does_not_vote()
+    {
+        EtcdQuorum quorum = Quorum("SSSN");
+        EtcdClusterStatus status = ClusterStatus.Of(
+            quorum with { Members = [.. quorum.Members.Take(3), quorum.Members[3] with { IsLearner = true }] }, null, [], Now);
+
+        Assert.Equal((Degraded, 3, 3), (status.State, status.Healthy, status.Voters));
+        Assert.Equal(["infra3"], status.PendingMembers);
+    }
+
+    [Fact]
+    public void The_newest_verified_backup_is_this_clusters_own()
+    {
+        static EtcdBackup Backup(int hour, string? cluster, params EtcdSnapshotFinding[] findings) => new()
+        {
+            Path = "/b",
+            Cluster = "c",
+            ClusterId = cluster,
+            Time = Now.AddHours(-hour),
+            Source = "infra0",
+            Snapshot = new EtcdSnapshot { Path = "/b", Length = 1, Sha256 = "", Findings = findings },
+        };
+        EtcdBackup[] backups =
+        [
+            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.SealBroken, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
+        ];
+
+        Assert.Equal(Now.AddHours(-3), ClusterStatus.Of(Quorum("SSS"), null, backups, Now).VerifiedBackup);
+        Assert.Null(ClusterStatus.Of(Quorum("SSS"), null, [], Now).VerifiedBackup);
+    }
+
+    [Theory]
+    [InlineData(EtcdBackupScheduleState.Ok, Ok)]
+    [InlineData(EtcdBackupScheduleState.Missing, Degraded)]
+    public void D9_A_host_without_its_backup_timer_degrades_the_cluster(EtcdBackupScheduleState lastHost, EtcdClusterState expected)
+    {
+        EtcdQuorum quorum = Quorum("SSS");
+        EtcdBackupScheduleHost[] hosts =
+        [
+            .. quorum.Topology.Members.Select((m, i) => new EtcdBackupScheduleHost(m, i == 2 ? lastHost : EtcdBackupScheduleState.Ok, "")
+            {
+                Interval = TimeSpan.FromHours(6),
+                LastBackup = Now,
+            }),
+        ];
+
+        Assert.Equal(expected, ClusterStatus.Of(quorum, null, [], Now, new() { Topology = quorum.Topology, Time = Now, Hosts = hosts }).State);
+    }
+
+    internal static EtcdClusterStatus Status(string members, string? name = null)
+        => ClusterStatus.Of(Quorum(members, name), members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null, [], Now);
+
+    private static EtcdQuorum Quorum(string members, string? name = null)
+    {
+        EtcdMember[] all = [.. members.Select((_, i) => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))];
+        return new()
+        {
+            Topology = new EtcdTopology { Name = name, KubernetesVersion = "v1.36.3", Members = all },
+            ClusterId = members.Contains('S', StringComparison.Ordinal) ? "c1" : null,
+            IsListKnown = members.Contains('S', StringComparison.Ordinal),
+            Members =
+            [
+                .. members.Select((c, i) => new EtcdQuorumMember
+                {
+                    Name = all[i].Name,
+                    Id = $"{i}",
+                    Member = all[i],
+                    IsLeader = i == 0 && c == 'S',
+                    Service = c switch { 'S' => EtcdMemberService.Serving, 'N' or 'T' => EtcdMemberService.NotServing, _ => EtcdMemberService.Unknown },
+                    Reason = c == 'S' ? "" : "connection refused",
+                    Health = c switch
+                    {
+                        'S' => Health with { IsLeader = i == 0 },
+                        'L' => Health with { HasQuorum = null, LeaderId = null },
+                        'T' => Health with { HasQuorum = false },
+                        _ => null,
+                    },
+                }),
+            ],
+            Problems = [.. members.Select((c, i) => (c, i)).Where(m => m.c != 'S').Select(m => $"infra{m.i}: connection refused")],
+        };
+    }
+}

@@ -1,0 +1,130 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using static EtcdHa.EtcdMemberState;
+
+namespace EtcdHa.Core.Tests.Features.Status;
+
+/// <summary>What the list says and what the host says, together: each state has a cmdlet that mends it.</summary>
+public sealed class MemberStatusesTests
+{
+    private const ulong Cluster = 0xC;
+    private const string Manifest = "manifest";
+
+    private static readonly EtcdMember Member = new("infra2", "10.0.0.8");
+
+    private static readonly EtcdTopology Topology = new() { KubernetesVersion = "v1.36.3", Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), Member] };
+
+    private static readonly EtcdQuorumMember Down = new() { Name = "infra2", Id = "2", Member = Member, Service = EtcdMemberService.NotServing, Reason = "connection refused" };
+
+    private static readonly EtcdEndpointHealth Follows = new() { Endpoint = "", Healthy = true, HasQuorum = false, Took = default, RaftIndex = 90 };
+
+    private static readonly (EtcdMemberState State, string Remedy, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
+    [
+        (Serving, "", Down with { Service = EtcdMemberService.Serving }, Host(2), ""),
+        (EtcdMemberState.Down, "Test-EtcdHost", Down, Host(2), "no space left on device"),
+        (EtcdMemberState.Down, "Install-EtcdCluster", Down, Host(2) with { Manifest = null }, ""),
+        (EtcdMemberState.Down, "systemctl start kubelet", Down, Host(2) with { IsKubeletRunning = false }, ""),
+        (Stopped, "Start-EtcdMember", Down, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
+        (DataLost, "Repair-EtcdMember", Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
+        (Unknown, "reachable", Down with { Service = EtcdMemberService.Unknown }, null, ""),
+
+        // Half-done joins.
+        (Learning, "Repair-EtcdMember", Down with { IsLearner = true, Health = Follows }, Host(2), ""),
+        (NotStarted, "Remove-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
+        (FailsToJoin, "Repair-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
+
+        // Data that no start mends.
+        (DataLost, "Repair-EtcdMember", Down, Host(null), ""),
+        (DataLost, "Repair-EtcdMember", Down, Host(1), ""),
+
+        // One side has it only.
+        (NotAdded, "Repair-EtcdMember", null, Host(null) with { Manifest = null }, ""),
+        (NotAdded, "Repair-EtcdMember", null, Host(2) with { DataIds = new(2, 0xD) }, ""),
+    ];
+
+    [Fact]
+    public void Each_member_has_the_cmdlet_that_mends_it() => Assert.All(Cases, one =>
+    {
+        EtcdMemberStatus found = MemberStatuses.Of(View(one.Entry, one.Host), Member, one.Entry, one.Log);
+
+        Assert.Equal((one.State, "infra2"), (found.State, found.Name));
+        Assert.Equal(one.Remedy.Length == 0, found.Remedy.Length == 0);
+        Assert.Contains(one.Remedy, found.Remedy, StringComparison.Ordinal);
+        Assert.Contains(one.Log, found.Reason, StringComparison.Ordinal);
+    });
+
+    // What etcd 3.5.30 says, where its own name and where the number of members is wrong.
+    [Theory]
+    [InlineData("discovery failed: couldn't find local name \"infra2\" in the initial cluster configuration")]
+    [InlineData("discovery failed: error validating peerURLs {ClusterID:c Members:[]}: member count is unequal")]
+    public void Fault51_A_learner_that_starts_with_a_wrong_initial_cluster_is_told_from_what_etcd_says_and_joins_anew(string log)
+    {
+        EtcdQuorumMember learner = Down with { Name = "2", IsLearner = true };
+
+        EtcdMemberStatus found = MemberStatuses.Of(View(learner, Host(null)), Member, learner, log);
+
+        Assert.Equal(FailsToJoin, found.State);
+        Assert.Contains(log, found.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("Repair-EtcdMember", found.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Fault53_A_member_that_others_removed_and_its_host_starts_for_ever_is_named()
+    {
+        EtcdMemberStatus found = MemberStatuses.Of(View(null, Host(2)), Member, null, "");
+
+        Assert.Equal((Removed, EtcdContainerState.Starting), (found.State, found.Container));
+        Assert.Contains("Uninstall-EtcdMember", found.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("tocommit(317) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?")]
+    [InlineData("discovery failed: member 2 has already been bootstrapped")]
+    public void Fault54_Data_that_was_wiped_is_told_from_what_etcd_says_and_a_start_is_no_remedy(string log)
+    {
+        EtcdMemberStatus found = MemberStatuses.Of(View(Down, Host(2)), Member, Down, log);
+
+        Assert.Equal(DataLost, found.State);
+        Assert.Contains(log, found.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("Repair-EtcdMember", found.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_only_the_cluster_has_is_removed_by_its_ID()
+    {
+        EtcdQuorumMember entry = Down with { Name = "web", Id = "5a", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
+
+        EtcdMemberStatus found = MemberStatuses.Of(View(entry, null), null, entry, "");
+
+        Assert.Equal((NotInTopology, "web", "5a", null), (found.State, found.Name, found.MemberId, found.Member));
+        Assert.Contains("Remove-EtcdMember -MemberId 5a ", found.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void How_far_a_learner_is_behind_is_told()
+    {
+        EtcdQuorumMember learner = Down with { IsLearner = true, Health = Follows };
+        EtcdQuorumMember leader = Down with { Name = "infra0", IsLeader = true, Health = Follows with { RaftIndex = 120 } };
+        ClusterView view = View(learner, Host(2));
+        view = view with { Quorum = view.Quorum with { Members = [leader, learner] } };
+
+        EtcdMemberStatus found = MemberStatuses.Of(view, Member, learner, "");
+
+        Assert.Equal((EtcdMemberRole.Learner, 30ul, EtcdDataOwner.ThisMember), (found.Role, found.Lag, found.Data));
+    }
+
+    // A host with the manifest, no etcd that runs, and a member's data; null: none.
+    private static HostEtcd Host(ulong? dataOf)
+        => new([], [], IsKubeletRunning: true, Manifest, new DataDirectoryJudgement(dataOf is null ? EtcdDataOwner.None : EtcdDataOwner.ThisCluster, ""))
+        {
+            DataIds = dataOf is { } id ? new WalMetadata(id, Cluster) : null,
+        };
+
+    private static ClusterView View(EtcdQuorumMember? entry, HostEtcd? host) => new()
+    {
+        Quorum = new EtcdQuorum { Topology = Topology, ClusterId = "c", IsListKnown = true, Members = entry is null ? [] : [entry] },
+        Hosts = host is null ? new Dictionary<string, HostEtcd>() : new Dictionary<string, HostEtcd> { [Member.Name] = host },
+    };
+}

@@ -1,0 +1,117 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Features.Status;
+
+/// <summary>The status of clusters as other programs read it.</summary>
+public sealed partial class StatusReportTests
+{
+    private static readonly EtcdClusterStatus Right = ClusterStatusTests.Status("SSS", "production");
+
+    [Theory]
+    [InlineData("", 3, "UNKNOWN")]
+    [InlineData("SSS", 0, "OK")]
+    [InlineData("SSS SSN", 1, "WARNING")]
+    [InlineData("SSS ???", 3, "UNKNOWN")]
+    [InlineData("SSN ???", 3, "UNKNOWN")]
+    [InlineData("SSS ??? NNN", 2, "CRITICAL")]
+    public void A_plugin_ends_with_the_gravest(string clusters, int exitCode, string word)
+    {
+        (string text, int code) = StatusReport.For(
+            EtcdStatusFormat.Nagios, clusters.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(c => ClusterStatusTests.Status(c)));
+
+        Assert.Equal(exitCode, code);
+        Assert.StartsWith($"ETCD {word} - ", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_database_that_is_full_is_critical()
+        => Assert.Equal(2, StatusReport.For(EtcdStatusFormat.Nagios, [Right with { Alarms = ["NOSPACE"] }]).ExitCode);
+
+    [Fact]
+    public void A_plugins_first_line_has_one_bar_and_performance_data_behind_it()
+    {
+        Assert.Equal(
+            "ETCD OK - production: Ok, 3 of 3 serve | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 spare_failures=1 lag=0 db=0% certificate_days=200"
+                + $"\nNote: {ControlPlaneRules.NotListed}",
+            StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text);
+
+        string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Right, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
+        Assert.StartsWith("ETCD UNKNOWN - 2 clusters: 1 Unknown, 1 Ok | ", lines[0], StringComparison.Ordinal);
+        Assert.Equal("a/b: Unknown, 0 of 3 serve: infra0, infra1, infra2: connection refused", lines[1]);
+    }
+
+    [Fact]
+    public void Metrics_are_in_Prometheus_text_format_each_sample_once()
+    {
+        EtcdClusterStatus odd = ClusterStatusTests.Status("???", "a \"b\" \\ c\nd");
+        string[] lines = StatusReport.For(EtcdStatusFormat.Prometheus, [Right, odd, Right with { Time = Right.Time.AddMinutes(1) }]).Text.Split('\n');
+
+        Assert.All(lines, line => Assert.Matches(Line(), line));
+        string[] samples = [.. lines.Where(l => l[0] != '#')];
+        Assert.Equal(samples.Length, samples.Select(l => l[..l.LastIndexOf(' ')]).Distinct().Count());
+        Assert.Contains("""etcdha_cluster_state{cluster="a \"b\" \\ c\nd",endpoint="https://10.0.0.6:2379"} 3""", samples);
+        Assert.Contains("""etcdha_cluster_checked_timestamp_seconds{cluster="production",endpoint="https://10.0.0.6:2379"} 1798012860""", samples);
+        Assert.DoesNotContain(samples, l => l.StartsWith("etcdha_cluster_db_size_bytes{cluster=\"a ", StringComparison.Ordinal));
+        Assert.DoesNotContain(samples, l => l.StartsWith("etcdha_cluster_alarms{cluster=\"a ", StringComparison.Ordinal));
+        Assert.Equal(
+            lines.Where(l => l.StartsWith("# HELP", StringComparison.Ordinal)).Select(l => l.Split(' ')[2]),
+            lines.Where(l => l.StartsWith("# TYPE", StringComparison.Ordinal)).Select(l => l.Split(' ')[2]));
+    }
+
+    [Fact]
+    public void Of_two_sites_with_the_same_labels_the_graver_counts()
+        => Assert.Contains(
+            "etcdha_cluster_state{cluster=\"production\",endpoint=\"https://10.0.0.6:2379\"} 4",
+            StatusReport.For(EtcdStatusFormat.Prometheus, [Right with { Time = Right.Time.AddMinutes(1) }, ClusterStatusTests.Status("NNN", "production")])
+                .Text.Split('\n'));
+
+    // Scripts read these keys: one may be added, none renamed.
+    [Fact]
+    public void JSON_has_the_same_keys_whatever_is_known()
+    {
+        using var json = JsonDocument.Parse(StatusReport.For(EtcdStatusFormat.Json, [Right, ClusterStatusTests.Status("???")]).Text);
+
+        Assert.Equal(1, json.RootElement.GetProperty("schemaVersion").GetInt32());
+        JsonElement[] clusters = [.. json.RootElement.GetProperty("clusters").EnumerateArray()];
+        Assert.Equal(["Unknown", "Ok"], clusters.Select(c => c.GetProperty("state").GetString()));
+        Assert.All(clusters, c => Assert.Equal(
+            "cluster endpoint clusterId state reason healthy voters spareFailures leader versions advisories dbSize dbSizeQuota lag certificateNotAfter isControlPlaneChecked verifiedBackup backupSchedule alarms pendingMembers notes time",
+            string.Join(' ', c.EnumerateObject().Select(p => p.Name))));
+        Assert.Equal("2027-07-11T08:00:00Z", clusters[1].GetProperty("certificateNotAfter").GetString());
+        Assert.All(["certificateNotAfter", "alarms", "versions"], key => Assert.Equal(JsonValueKind.Null, clusters[0].GetProperty(key).ValueKind));
+        Assert.Equal(0, clusters[1].GetProperty("alarms").GetArrayLength());
+    }
+
+    [Fact]
+    public void A_person_sees_one_cluster_whole_and_of_several_those_that_need_somebody()
+    {
+        Assert.Equal(
+            $"""
+            production: AtRisk, 2 of 3 serve
+              ! one more loss stops the cluster
+              ! infra2: connection refused
+                infra0  etcd 3.5.33, leader
+                infra1  etcd 3.5.33, follower
+                database: 20 kB of 2.1 GB
+                certificates: the first ends 2027-07-11
+                note: {ControlPlaneRules.NotListed}
+            """.ReplaceLineEndings("\n"),
+            string.Join('\n', StatusReport.ForPerson([ClusterStatusTests.Status("SSN", "production")])));
+        Assert.Equal(
+            $"""
+            3 clusters: 1 NoQuorum, 2 Ok
+            b: NoQuorum, 0 of 3 serve
+              ! the quorum is lost
+              ! infra0, infra1, infra2: connection refused
+            Note for 3 of 3 clusters: {ControlPlaneRules.NotListed}
+            """.ReplaceLineEndings("\n"),
+            string.Join('\n', StatusReport.ForPerson([Right, ClusterStatusTests.Status("NNN", "b"), ClusterStatusTests.Status("SSS", "c")])));
+    }
+
+    // As Prometheus' exposition_formats has it, for gauges.
+    [GeneratedRegex(@"^(# HELP [a-z_]+ [^\\\n]+|# TYPE [a-z_]+ gauge|[a-z_]+\{([a-z]+=""(\\[\\""n]|[^\\""\n])*"",?)+\} -?[0-9.]+(E[+-]?\d+)?)$")]
+    private static partial Regex Line();
+}

@@ -1,0 +1,159 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Upgrade;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Staging;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Target;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace EtcdHa.Core.Tests.Features.Upgrade;
+
+/// <summary>Members that answer as etcd 3.6 does while it goes back to 3.5; Debian has none.</summary>
+[Integration]
+public sealed class ClusterDowngradeTests : IAsyncLifetime
+{
+    private const DowngradeRequest.Types.DowngradeAction Enable = DowngradeRequest.Types.DowngradeAction.Enable;
+    private const DowngradeRequest.Types.DowngradeAction Cancel = DowngradeRequest.Types.DowngradeAction.Cancel;
+
+    private static readonly Version Target = new(3, 5, 33);
+
+    private readonly TestCa _ca = new();
+    private readonly TemporaryFolder _folder = new();
+    private readonly List<ScriptedEtcd> _etcds = [];
+    private readonly ConcurrentQueue<(DowngradeRequest.Types.DowngradeAction, string)> _sent = [];
+    private readonly int[] _looks = new int[3];
+    private ClusterHealth _health = null!;
+    private EtcdTopology _topology = null!;
+    private bool _isEnabled;
+    private bool _isAnswerLost;
+    private int _ignored;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            int member = i;
+            _etcds.Add(await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>
+            {
+                [ScriptedEtcd.Range] = new RangeResponse(),
+                [ScriptedEtcd.Alarm] = new AlarmResponse(),
+                [ScriptedEtcd.Status] = (Func<byte[], object>)(_ => Status(member)),
+                [ScriptedEtcd.Downgrade] = (Func<byte[], object>)Downgrade,
+            }));
+        }
+
+        _topology = new EtcdTopology
+        {
+            KubernetesVersion = "v1.36.3",
+            Members = [.. _etcds.Select((e, i) => new EtcdMember($"infra{i}", "127.0.0.1") { ClientPort = e.Endpoint.ClientUrl.Port })],
+        };
+        var staging = new StagingFolder(_folder["staging"]);
+        (string certificate, string key) = _ca.Issue("kube-etcd-healthcheck-client");
+        Write(staging.AuthorityCertificatePath, _ca.Pem);
+        Write(staging.CertificatePath(_topology.Members[0], KubeadmCertificates.HealthcheckClientName), certificate);
+        Write(staging.KeyPath(_topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
+        var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+        _health = new ClusterHealth(new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _health.DisposeAsync();
+        foreach (ScriptedEtcd etcd in _etcds)
+        {
+            await etcd.DisposeAsync();
+        }
+
+        _folder.Dispose();
+        _ca.Dispose();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_downgrade_is_asked_for_once_and_waited_for_until_every_member_has_older_data(bool isAnswerLost)
+    {
+        _isAnswerLost = isAnswerLost;
+        await SetAsync(Target);
+        Assert.All(await _health.CheckAsync(_topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
+
+        await SetAsync(Target);
+        Assert.Equal([(Enable, "3.5")], _sent);
+    }
+
+    [Fact]
+    public async Task A_downgrade_is_cancelled_once()
+    {
+        await SetAsync(Target);
+        await SetAsync(null);
+        await SetAsync(null);
+
+        Assert.All(await _health.CheckAsync(_topology, Token), row => Assert.Null(row.DowngradeTarget));
+        Assert.Equal([(Enable, "3.5"), (Cancel, "")], _sent);
+    }
+
+    [Fact]
+    public async Task A_cancellation_that_etcd_says_yes_to_and_does_not_do_is_asked_for_again()
+    {
+        await SetAsync(Target);
+        _ignored = 1;
+        await SetAsync(null, new FastClock());
+
+        Assert.False(_isEnabled);
+        Assert.Equal([(Enable, "3.5"), (Cancel, ""), (Cancel, "")], _sent);
+    }
+
+    private Task SetAsync(Version? target, TimeProvider? clock = null)
+        => ClusterDowngrade.SetAsync(_health, _topology, target, clock ?? TimeProvider.System, Token);
+
+    private static void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
+
+    // One member after the other sees that its data must be older.
+    private byte[] Status(int member)
+    {
+        bool isOld = _isEnabled && ++_looks[member] > member;
+        var status = new StatusResponse
+        {
+            Header = new ResponseHeader { ClusterId = 1, MemberId = (ulong)member + 1, RaftTerm = 2 },
+            Version = "3.6.14",
+            Leader = 2,
+            RaftTerm = 2,
+        };
+        return [.. status.ToByteArray(), .. EtcdGenerationTests.Newer(isOld ? "3.5.0" : "3.6.0", 2147483648, _isEnabled)];
+    }
+
+    private object Downgrade(byte[] request)
+    {
+        DowngradeRequest asked = DowngradeRequest.Parser.ParseFrom(request);
+        _sent.Enqueue((asked.Action, asked.Version));
+        if (_isEnabled == (asked.Action == Enable))
+        {
+            return StatusCode.FailedPrecondition;
+        }
+
+        if (_ignored-- > 0)
+        {
+            return new DowngradeResponse { Version = "3.6" };
+        }
+
+        _isEnabled = asked.Action == Enable;
+        return _isAnswerLost ? StatusCode.Unavailable : new DowngradeResponse { Version = "3.6" };
+    }
+
+    private sealed class FastClock : TimeProvider
+    {
+        public override long TimestampFrequency => base.TimestampFrequency / 4;
+    }
+}

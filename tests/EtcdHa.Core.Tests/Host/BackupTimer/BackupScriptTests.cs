@@ -1,0 +1,69 @@
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Tests.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Host.BackupTimer;
+
+/// <summary>Runs the script of the backup timer against a fake etcdctl. This host's member has the ID 1.</summary>
+[Integration]
+public sealed class BackupScriptTests
+{
+    private const int Now = 1_800_000_000;
+    private const int Hour = 3600;
+
+    // The interval is 6 hours, so a record is recent for 7.5 hours.
+    [Theory]
+    [InlineData(2, 2, 7 * Hour, false)]
+    [InlineData(2, 2, 8 * Hour, true)]
+    [InlineData(2, 2, -Hour, true)] // The record is from the future.
+    [InlineData(2, 3, Hour, true)] // The record is from the previous leader.
+    [InlineData(2, null, 0, true)] // The leader's backup failed.
+    [InlineData(0, 2, Hour, true)] // There is no leader.
+    [InlineData(1, 1, Hour, true)]
+    public async Task D9_A_follower_takes_a_backup_unless_the_current_leader_recorded_a_recent_one(int leader, int? recordedBy, int age, bool expected)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+
+        int exitCode = await RunAsync(host, leader, recordedBy is null ? "" : $"{recordedBy} {Now - age}");
+
+        Assert.Equal((0, expected), (exitCode, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length == 1));
+        Assert.Equal(leader == 1 ? $"put /etcdha/last-backup 1 {Now}\n" : "", host.Read("/run/writes"));
+    }
+
+    [Fact]
+    public async Task D9_A_leader_whose_backup_fails_deletes_its_record()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/save-fails", "");
+
+        Assert.Equal(1, await RunAsync(host, leader: 1, $"1 {Now - Hour}"));
+
+        Assert.Equal("del /etcdha/last-backup\n", host.Read("/run/writes"));
+    }
+
+    private static async Task<int> RunAsync(TestHost host, int leader, string record)
+    {
+        EtcdTopology topology = Samples.Page();
+        host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], new()));
+        host.Write("/var/lib/etcd/member/snap/db", "");
+        host.Write("/run/writes", "");
+        host.Install("date", $"if [ \"$1\" = +%s ]; then echo {Now}; else exec /usr/bin/date \"$@\"; fi");
+        host.Write("/run/image/etcdctl", $"""
+            #!/bin/sh
+            case $1 in
+                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision 5 DBSize 4 IsLearner false ;;
+                get) echo '{record}' ;;
+                snapshot) [ ! -e /run/save-fails ] && printf data > "$3" && cat /run/checksum >> "$3" ;;
+                *) echo "$*" >> /run/writes ;;
+            esac
+            """, "755");
+        File.WriteAllBytes(host["/run/checksum"], System.Security.Cryptography.SHA256.HashData("data"u8));
+        File.CreateSymbolicLink(host["/run/etcd"], "/usr/bin/dash");
+
+        // The script takes etcdctl from the file system of the etcd process that has the database open.
+        using HostProcess etcd = host.Start(
+            "/bin/sh", "-c", "mount --bind /run/image /usr/local/bin && exec /run/etcd -c 'read -r line; :' 9< /var/lib/etcd/member/snap/db");
+        await HangGuard.UntilAsync(() => etcd.Name == "etcd");
+        return (await host.Session.RunAsync(
+            "take a backup", $"/bin/sh {BackupUnits.ScriptPath}\n", HangGuard.Limit, TestContext.Current.CancellationToken)).ExitCode;
+    }
+}

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Tests.Host;
+
+[assembly: AssemblyFixture(typeof(ComposedScripts))]
+
+namespace EtcdHa.Core.Tests.Host;
+
+/// <summary>Every script that the tests had the module compose for a host; at the end shellcheck reads them all, where it is installed.</summary>
+public sealed partial class ComposedScripts : IDisposable
+{
+    // SC2154, SC2034: a part sets what another one reads. SC2317: functions are sent with parts that do not call them all.
+    // SC3043: dash, bash, busybox and ksh have local. SC2015: `a && b || c` with a b that does not fail.
+    // SC1007: `a= b=` empties both. SC2088: a path that begins with ~ is told so, and never opened.
+    // SC2046: `set -- $(…)` is there to split. SC2089, SC2090: a test's path has quotes of its own.
+    private const string Excluded = "SC2154,SC2034,SC2317,SC3043,SC2015,SC1007,SC2088,SC2046,SC2089,SC2090";
+
+    private static readonly ConcurrentDictionary<string, string> Seen = new(StringComparer.Ordinal);
+
+    /// <param name="input">What went to the host: the frame, the script and its inputs, a line of base64 each.</param>
+    internal static void Add(byte[] input)
+    {
+        string[] lines = Encoding.ASCII.GetString(input).Split('\n');
+        string script = Encoding.UTF8.GetString(Convert.FromBase64String(lines[1]));
+        Seen.TryAdd(Value().Replace(script, "0"), script);
+    }
+
+    public void Dispose()
+    {
+        if (Seen.IsEmpty || !File.Exists("/usr/bin/shellcheck"))
+        {
+            return;
+        }
+
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("etcdha-scripts-");
+        try
+        {
+            string[] files = [.. Seen.Values.Select((script, i) => Write(Path.Combine(folder.FullName, $"{i}.sh"), script))];
+            using Process check = Process.Start(new ProcessStartInfo("shellcheck", ["-s", "sh", "-S", "warning", "-f", "gcc", "-e", Excluded, .. files])
+            {
+                RedirectStandardOutput = true,
+            })!;
+            string[] found = check.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            check.WaitForExit();
+
+            // Scripts share parts: each line is told once.
+            Assert.Empty(found.Select(Finding).Distinct());
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    // path:line:column: what is wrong; becomes: the line, and what is wrong.
+    private static string Finding(string told)
+    {
+        string[] part = told.Split(':', 4);
+        return $"{File.ReadLines(part[0]).ElementAt(int.Parse(part[1], CultureInfo.InvariantCulture) - 1).Trim()} — {part[3].Trim()}";
+    }
+
+    private static string Write(string path, string script)
+    {
+        File.WriteAllText(path, script);
+        return path;
+    }
+
+    // Scripts that differ in quoted values and numbers are one.
+    [GeneratedRegex(@"'[^']*'|[0-9A-Fa-f]{8,}|[0-9]+")]
+    private static partial Regex Value();
+}

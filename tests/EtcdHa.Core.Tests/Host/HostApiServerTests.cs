@@ -1,0 +1,58 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Cluster.Etcd;
+
+namespace EtcdHa.Core.Tests.Host;
+
+/// <summary>Which API server is a host's own, and when it is ready.</summary>
+[Integration]
+public sealed class HostApiServerTests
+{
+    [Theory]
+    [InlineData("200 OK", true)]
+    [InlineData("401 Unauthorized", true)]
+    [InlineData("403 Forbidden", false)]
+    [InlineData("500 Internal Server Error", false)]
+    public async Task One_that_refuses_strangers_has_only_just_started(string status, bool isReady)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        using TestCa authority = new();
+        (string pem, string key) = authority.Issue("kube-apiserver", ["10.96.0.1"]);
+        using var certificate = X509Certificate2.CreateFromPem(pem, key);
+        await using var server = TestListener.Start(async (stream, stop) =>
+        {
+            await using var tls = new SslStream(stream);
+            await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificate = certificate }, stop);
+            using var reader = new StreamReader(tls);
+            string found = await reader.ReadLineAsync(stop) == "GET /readyz HTTP/1.1" ? status : "404 Not Found";
+            await tls.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {found}\r\n\r\n"), stop);
+        });
+
+        bool isUnverified = false;
+        string? problem = await ApiServerHealth.ProblemAsync(
+            token => host.Connector.ConnectAsync(TestHost.Target, token), new Uri($"https://127.0.0.1:{server.Address.Port}"),
+            TestContext.Current.CancellationToken, () => isUnverified = true);
+
+        Assert.Equal(isReady ? null : $"/readyz answers HTTP/1.1 {status}", problem);
+        Assert.Equal(status.StartsWith("401", StringComparison.Ordinal), isUnverified);
+    }
+
+    [Fact]
+    public async Task A_tenants_in_a_pod_is_not_the_hosts_own()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Install("kube-apiserver", "read -r end");
+        string program = Path.Combine(host.Shell.Bin, "kube-apiserver");
+        using HostProcess own = host.Start(program, "--etcd-servers=https://10.0.0.6:2379");
+        using HostProcess tenant = host.Start("unshare", "-n", program, "--etcd-servers=https://tenant:2379");
+        await HangGuard.UntilAsync(() => tenant.Name == own.Name);
+
+        HostApiServer found = await host.Session.AskAsync(HostApiServer.Query, TestContext.Current.CancellationToken);
+
+        Assert.Contains(found.Processes, p => p.Id == own.Id && p.Servers.SequenceEqual(["https://10.0.0.6:2379"]));
+        Assert.DoesNotContain(found.Processes, p => p.Id == tenant.Id);
+    }
+}

@@ -1,0 +1,227 @@
+using System.Net.Sockets;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Tests.Host.Kubelet;
+
+/// <summary>The real scripts with programs that note their arguments and keep one image.</summary>
+[Integration]
+public sealed class ImagePullerTests : IDisposable
+{
+    private const string Image = "registry.k8s.io/etcd:3.6.8-0";
+    private const string Id = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
+
+    private readonly List<Socket> _sockets = [];
+    private readonly List<string> _warnings = [];
+
+    public void Dispose() => _sockets.ForEach(s => s.Dispose());
+
+    public static TheoryData<string, string, string, string> Tools => new()
+    {
+        { "crictl", "containerd/containerd.sock", "--runtime-endpoint unix:///var/run/containerd/containerd.sock --image-endpoint unix:///var/run/containerd/containerd.sock images -q --no-trunc IMAGE",
+            "--runtime-endpoint unix:///var/run/containerd/containerd.sock --image-endpoint unix:///var/run/containerd/containerd.sock pull IMAGE" },
+        { "ctr", "containerd/containerd.sock", "-a /var/run/containerd/containerd.sock -n k8s.io images ls name==IMAGE", "-a /var/run/containerd/containerd.sock -n k8s.io images pull IMAGE" },
+        { "podman", "crio/crio.sock", "image inspect --format {{.Digest}} IMAGE", "pull IMAGE" },
+        { "docker", "cri-dockerd.sock", "image inspect --format {{range .RepoDigests}}{{.}} {{end}}{{.Id}} IMAGE", "pull IMAGE" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Tools))]
+    public async Task The_program_that_fits_the_runtime_pulls_once(string tool, string socket, string look, string pull)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket);
+        Install(host, tool);
+
+        EtcdHostImage first = await PullAsync(host);
+        EtcdHostImage second = await PullAsync(host);
+
+        Assert.Equal((EtcdChange.Created, tool, Image, Id), (first.Status, first.Tool, first.Image, first.Digest));
+        Assert.Equal((EtcdChange.Unchanged, tool, Image, Id), (second.Status, second.Tool, second.Image, second.Digest));
+        string[] calls = [.. Calls(host).Where(c => c.StartsWith(tool, StringComparison.Ordinal) && !c.StartsWith(tool + " info", StringComparison.Ordinal))];
+        Assert.Equal(new[] { look, pull, look, look }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
+        Assert.DoesNotContain(_warnings, w => w.Contains("apart", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("containerd/containerd.sock", "crictl ctr podman docker", "crictl", false)]
+    [InlineData("containerd/containerd.sock", "ctr podman docker", "ctr", false)]
+    [InlineData("containerd/containerd.sock", "podman docker", "podman", true)]
+    [InlineData("crio/crio.sock", "ctr podman docker", "podman", false)]
+    [InlineData("cri-dockerd.sock", "crictl docker", "docker", false)]
+    [InlineData("", "podman docker", "podman", false)]
+    public async Task The_first_program_that_feeds_the_kubelets_runtime_is_taken_and_another_is_a_warning(string socket, string tools, string chosen, bool warns)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        foreach (string tool in tools.Split(' '))
+        {
+            Install(host, tool);
+        }
+
+        Assert.Equal(chosen, (await PullAsync(host)).Tool);
+        Assert.Equal(warns, _warnings.Any(w => w.Contains("podman keeps its images apart from Containerd", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_host_with_none_of_the_programs_is_told_which_would_do()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
+        Assert.Equal("ImageToolMissing", error.ErrorId);
+        Assert.Contains("crictl, ctr, podman, docker", error.Message, StringComparison.Ordinal);
+        Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
+    }
+
+    [Theory]
+    [InlineData("/usr/bin/dash")]
+    [InlineData("/usr/bin/bash")]
+    [InlineData("/usr/bin/busybox")]
+    public async Task A_pull_that_fails_ends_with_the_programs_own_words_without_control_characters(string shell)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, shell, "crio/crio.sock");
+        host.Install("crictl", "case $* in *pull*) printf 'pulling\\n\\033[31mmanifest unknown\\033[0m\\007\\n' >&2; exit 1 ;; esac");
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
+
+        Assert.Equal("ImagePullFailed", error.ErrorId);
+        Assert.Equal($"{TestHost.HostName}: crictl could not pull {Image}: pulling; [31mmanifest unknown[0m", error.Message);
+    }
+
+    [Fact]
+    public async Task B34_The_sandbox_image_the_runtime_is_told_to_use_is_pulled_too()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\"]\nsandbox_image = \"registry.invalid/pause:3.9\"\n");
+        Install(host, "crictl");
+
+        EtcdHostImage result = await PullAsync(host);
+
+        Assert.Equal([Image, "registry.invalid/pause:3.9"], result.Steps.Select(s => s.Target));
+        Assert.Equal((Image, EtcdChange.Created), (result.Image, result.Status));
+
+        host.Install("crictl", "case $* in *pull*pause*) echo 'no such host' >&2; exit 1 ;; *images*etcd*) echo there ;; esac");
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
+        Assert.Equal("SandboxImagePullFailed", error.ErrorId);
+        Assert.Contains("registry.invalid/pause:3.9, the sandbox image that every pod begins with: no such host", error.Message, StringComparison.Ordinal);
+        Assert.Contains("sandbox_image in /etc/containerd/config.toml", error.RecommendedAction, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task B34_Docker_Engine_takes_the_kubelets_sandbox_image()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "docker.sock");
+        Install(host, "docker");
+        EtcdTopology topology = Samples.Page() with { KubernetesVersion = "v1.20.15" };
+        Assert.Equal(["k8s.gcr.io/etcd:3.4.13-0", "k8s.gcr.io/pause:3.2"], (await PullAsync(host, topology: topology)).Steps.Select(s => s.Target));
+    }
+
+    [Fact]
+    public async Task A_pull_that_takes_too_long_is_stopped()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "crio/crio.sock");
+        host.Install("crictl", "case $* in *pull*) exec sleep 60 ;; esac");
+        EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => PullAsync(host, TimeSpan.FromSeconds(1)));
+        Assert.Equal($"{TestHost.HostName} did not pull {Image} within 1 seconds.", error.Message);
+    }
+
+    [Fact]
+    public async Task Of_several_runtimes_the_one_that_was_given_is_fed()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock");
+        Install(host, "ctr");
+        Install(host, "podman");
+        Assert.Equal("ContainerRuntimeAmbiguous", (await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host))).ErrorId);
+        Assert.Equal("podman", (await PullAsync(host, endpoint: "unix:///run/crio/crio.sock")).Tool);
+    }
+
+    // ctr takes one directory. containerd uses the first directory of its list that has an entry for the registry.
+    [Theory]
+    [InlineData("registry.k8s.io", "/etc/a/registry.k8s.io /etc/b/registry.k8s.io", "/etc/a", "/usr/bin/dash")]
+    [InlineData("registry.k8s.io", "/etc/a/docker.io /etc/b/registry.k8s.io", "/etc/b", "/usr/bin/bash")]
+    [InlineData("registry.k8s.io", "/etc/a/_default /etc/b/registry.k8s.io", "/etc/a", "/usr/bin/busybox")]
+    [InlineData("registry.example:5000/k8s", "/etc/b/registry.example:5000", "/etc/b", "/usr/bin/dash")]
+    [InlineData("registry.example:5000/k8s", "/etc/b/registry.example_5000_", "/etc/b", "/usr/bin/dash")]
+    [InlineData("registry.k8s.io", "/etc/a/docker.io", null, "/usr/bin/dash")]
+    public async Task Ctr_gets_the_directory_of_config_path_that_describes_the_registry(string repository, string folders, string? expected, string shell)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, shell, "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\".registry]\nconfig_path = \"/etc/a:/etc/b\"\n");
+        Array.ForEach(folders.Split(' '), folder => host.Write(folder + "/hosts.toml", ""));
+        Install(host, "ctr");
+
+        await PullAsync(host, topology: Samples.Page() with { ImageRepository = repository });
+
+        Assert.EndsWith($" pull {(expected is null ? "" : $"--hosts-dir {expected} ")}{repository}/etcd:3.6.8-0", Pulls(host).Single(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("[plugins.cri.registry]\nconfig_path = '/etc/my hosts'")]
+    [InlineData("version = 2\nplugins.'io.containerd.grpc.v1.cri'.registry.config_path = '/etc/my hosts'")]
+    [InlineData("version = 3\n[plugins.'io.containerd.transfer.v1.local']\nconfig_path = '/etc/other'\n[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = '/etc/my hosts'")]
+    public async Task Config_path_is_read_from_every_version_of_the_configuration(string config)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", config + "\n");
+        host.Write("/etc/my hosts/_default/hosts.toml", "");
+        host.Write("/etc/other/_default/hosts.toml", "");
+        host.Install("ctr", "case $* in *pull*) [ \"$7|$8\" = '--hosts-dir|/etc/my hosts' ] ;; esac");
+
+        Assert.Equal(EtcdChange.Created, (await PullAsync(host)).Status);
+    }
+
+    [Fact]
+    public async Task Config_path_of_an_imported_file_applies_to_the_sandbox_image_too()
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", Golden.Text("containerd/mirrors/config.toml"));
+        host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd 1.7.24 || cat {Golden.PathOf("containerd/mirrors/1.7.24.toml")}");
+        host.Write("/etc/docker/certs.d/registry.k8s.io/hosts.toml", "");
+        host.Install("ctr", $"echo \"$*\" >> {host.Root}/ctr.log");
+
+        await PullAsync(host);
+
+        Assert.Equal(2, Pulls(host).Count(call => call.Contains(" --hosts-dir /etc/docker/certs.d ", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("registry.k8s.io", true)]
+    [InlineData("*", true)]
+    [InlineData("docker.io", false)]
+    public async Task A_failed_ctr_pull_names_the_settings_that_ctr_ignores(string mirrored, bool applies)
+    {
+        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        host.Write(
+            "/etc/containerd/config.toml",
+            $"version = 2\n[plugins.'io.containerd.grpc.v1.cri'.registry.mirrors.'{mirrored}']\nendpoint = ['https://ada:sesame@mirror.example']\n");
+        host.Install("ctr", "case $* in *pull*) echo 'no such host' >&2; exit 1 ;; esac");
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
+
+        Assert.Equal("ImagePullFailed", error.ErrorId);
+        Assert.All(["no such host", "credentials", "proxy", "crictl"], word => Assert.Contains(word, error.Message, StringComparison.Ordinal));
+        Assert.Equal(applies, error.Message.Contains($"registry.mirrors.\"{mirrored}\"", StringComparison.Ordinal));
+        Assert.DoesNotContain("sesame", error.Message, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Pulls(TestHost host) => Calls(host).Where(call => call.Contains(" pull ", StringComparison.Ordinal));
+
+    // An image is there once it was pulled.
+    private static void Install(TestHost host, string tool) => host.Install(tool, $$"""
+        echo "{{tool}} $*" >> {{host.Root}}/{{tool}}.log
+        case $* in
+            *pull*) echo "$*" > {{host.Root}}/{{tool}}.image; echo done ;;
+            *images\ ls*) echo 'REF TYPE DIGEST SIZE'; [ ! -f {{host.Root}}/{{tool}}.image ] || echo '{{Image}} application/vnd {{Id}} 22MiB' ;;
+            *images*|*inspect*) [ -f {{host.Root}}/{{tool}}.image ] && echo '{{Id}}' ;;
+        esac
+        """);
+
+    private static string[] Calls(TestHost host) => [.. Directory.GetFiles(host.Root, "*.log").SelectMany(File.ReadAllLines)];
+
+    private Task<EtcdHostImage> PullAsync(TestHost host, TimeSpan? wait = null, string? endpoint = null, EtcdTopology? topology = null)
+    {
+        topology ??= Samples.Page() with { ImageTag = "3.6.8-0" };
+        return ImagePuller.PullAsync(
+            host.Session, TestHost.Site(topology with { Kubelet = new() { ContainerRuntimeEndpoint = endpoint } }), wait ?? TimeSpan.FromSeconds(30), new OperationLog(_ => { }, _warnings.Add),
+            TestContext.Current.CancellationToken);
+    }
+}

@@ -1,0 +1,236 @@
+using System.Net.Sockets;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Host.Kubelet;
+
+namespace EtcdHa.Core.Tests.Host.Kubelet;
+
+/// <summary>The real script on a host whose sockets, programs and configuration files are the test's.</summary>
+[Integration]
+public sealed class KubeletLookTests : IDisposable
+{
+    private readonly List<Socket> _sockets = [];
+
+    public void Dispose() => _sockets.ForEach(s => s.Dispose());
+
+    public static TheoryData<string> Shells => ["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/busybox"];
+
+    [Theory]
+    [MemberData(nameof(Shells))]
+    public async Task A_host_without_a_runtime_tells_of_none(string shell)
+    {
+        await using TestHost host = await HostAsync(shell);
+        Assert.Empty(await LookAsync(host));
+    }
+
+    [Theory]
+    [MemberData(nameof(Shells))]
+    public async Task Containerd_is_asked_for_the_configuration_it_has_in_force(string shell)
+    {
+        await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
+        host.Install("containerd", """
+            case "$*" in
+                --version) echo 'containerd containerd.io v2.1.3 c787fb98911740dd3ff2d0e45ce88cdf01410486' ;;
+                "config dump") printf '%s\n' "version = 3" "disabled_plugins = []" "required_plugins = ['cri']" "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]" "  SystemdCgroup = true" "  password = 'sesame'" ;;
+            esac
+            """);
+        host.Write("/etc/containerd/config.toml", "disabled_plugins = ['cri']\n");
+
+        Assert.Equal([Containerd("systemd", new Version(2, 1, 3))], await LookAsync(host));
+        Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
+    }
+
+    /// <summary>What real containerds make of golden/containerd/config.toml, each in the form of its version.</summary>
+    [Theory]
+    [InlineData("1.4.13", "/usr/bin/dash")]
+    [InlineData("1.6.20", "/usr/bin/busybox")]
+    [InlineData("1.7.24", "/usr/bin/bash")]
+    [InlineData("2.1.9", "/usr/bin/dash")]
+    public async Task B34_B35_What_a_real_containerd_tells_is_read_and_its_passwords_stay(string version, string shell)
+    {
+        await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
+        host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || cat {Golden.PathOf($"containerd/{version}.toml")}");
+        host.Write("/etc/containerd/config.toml", Golden.Text("containerd/config.toml"));
+
+        FoundRuntime runtime = Assert.Single(await LookAsync(host));
+
+        string? mirrors = version == "1.4.13" ? "docker.io" : null;
+        Assert.Equal(Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9", InlineMirrors = mirrors }, runtime);
+        Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
+        Assert.DoesNotContain("username", Answer(host), StringComparison.Ordinal);
+    }
+
+    /// <summary>What Debian's containerds dumped with a folder of golden/containerd as their /etc/containerd.</summary>
+    [Theory]
+    [InlineData("dotted", "1.7.24", "systemd", "registry.example/pause:3.9")]
+    [InlineData("imports", "1.7.24", "systemd", "registry.example/pause:3.9")]
+    [InlineData("imports-replace", "1.7.24", "cgroupfs", "registry.example/pause:3.9")] // An import replaces a plugin's whole section;
+    [InlineData("imports-replace", "2.1.9", "systemd", "registry.example/pause:3.9")] // this one merges them.
+    [InlineData("B35", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
+    [InlineData("B36", "1.7.24", null, "registry.k8s.io/pause:3.8")]
+    [InlineData("B36", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
+    public async Task B35_B36_Where_the_file_misleads_containerd_is_the_judge(string folder, string version, string? driver, string image)
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", Golden.Text($"containerd/{folder}/config.toml"));
+        FoundRuntime dumped = await WithDumpAsync($"cat {Golden.PathOf($"containerd/{folder}/{version}.toml")}");
+
+        Assert.Equal((driver, image), (dumped.ServesCri ? dumped.CgroupDriver : null, dumped.SandboxImage));
+
+        // Our own reading, for hosts that give no dump, knows neither imports nor the default image.
+        if (!folder.StartsWith("imports", StringComparison.Ordinal))
+        {
+            Assert.Equal(dumped, await WithDumpAsync("false") with { SandboxImage = image });
+        }
+
+        async Task<FoundRuntime> WithDumpAsync(string dump)
+        {
+            host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || {dump}");
+            return Assert.Single(await LookAsync(host));
+        }
+    }
+
+    [Fact]
+    public async Task A_password_in_the_line_of_a_setting_stays()
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", "plugins = { cri = { sandbox_image = 'p', registry = { configs = { r = { auth = { password = 'sesame' } } } } } }\n");
+        await LookAsync(host);
+        Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--config", "/etc/own.toml")]
+    [InlineData("--config=/etc/own.toml")]
+    public async Task The_file_a_running_containerd_was_started_with_is_the_one_that_counts(params string[] arguments)
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
+        using HostProcess running = host.Start(["/bin/sh", "-c", "read -r line; :", "containerd", .. arguments]);
+        host.Unit(pid: running.Id);
+        host.Write("/etc/own.toml", "[plugins.cri]\nsandbox_image = 'r.example/pause:1'\n");
+        Assert.Equal("r.example/pause:1", Assert.Single(await LookAsync(host)).SandboxImage);
+        host.Install("containerd", "[ \"$*\" = '--config /etc/own.toml config dump' ] && echo 'plugins.cri.sandbox_image = \"dumped\"'");
+        Assert.Equal("dumped", Assert.Single(await LookAsync(host)).SandboxImage);
+    }
+
+    [Theory]
+    [MemberData(nameof(Shells))]
+    public async Task Without_the_program_containerds_file_is_read_and_its_passwords_stay(string shell)
+    {
+        await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
+        host.Write("/etc/containerd/config.toml", """
+            version = 2
+            disabled_plugins = [
+              "io.containerd.grpc.v1.cri",
+              "other"
+            ]
+            [plugins."io.containerd.grpc.v1.cri".registry.configs."r".auth]
+              password = "sesame"
+            [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
+              SystemdCgroup = true
+            """, "600");
+
+        Assert.Equal([Containerd("systemd") with { ServesCri = false }], await LookAsync(host));
+        Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_containerd_that_has_no_file_has_cgroupfs_and_a_socket_alone_tells_nothing()
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
+        Assert.Equal([Containerd(null)], await LookAsync(host));
+        host.Install("containerd", "[ \"$1\" != config ] && echo containerd github.com/containerd/containerd 1.6.20~ds1 || exit 1");
+        Assert.Equal([Containerd("cgroupfs")], (await LookAsync(host)).Select(r => r with { Version = null }));
+    }
+
+    [Theory]
+    [MemberData(nameof(Shells))]
+    public async Task CRI_O_is_asked_or_its_files_are_read_in_the_order_of_their_names(string shell)
+    {
+        await using TestHost host = await HostAsync(shell, "crio/crio.sock");
+        Assert.Equal("systemd", Assert.Single(await LookAsync(host)).CgroupDriver);
+        host.Write("/etc/crio/crio.conf", "[crio.runtime]\n# cgroup_manager = \"none\"\n");
+        host.Write("/etc/crio/crio.conf.d/20-b.conf", "[crio.runtime]\ncgroup_manager = \"cgroupfs\"\n");
+        host.Write("/etc/crio/crio.conf.d/10-a.conf", "[crio.runtime]\ncgroup_manager = \"systemd\"\n");
+        Assert.Equal("cgroupfs", Assert.Single(await LookAsync(host)).CgroupDriver);
+        host.Install("crio", "[ \"$*\" = 'status config' ] && printf '[crio]\\n  [crio.runtime]\\n    cgroup_manager = \"systemd\"\\n'");
+        Assert.Equal("systemd", Assert.Single(await LookAsync(host)).CgroupDriver);
+    }
+
+    [Theory]
+    [MemberData(nameof(Shells))]
+    public async Task B34_The_sandbox_image_of_CRI_O_is_asked_for_or_read_from_its_files(string shell)
+    {
+        await using TestHost host = await HostAsync(shell, "crio/crio.sock");
+        host.Write("/etc/crio/crio.conf", "[crio.image]\npause_image = \"a\"\npause_image_auth_file = \"/x\"\n");
+        host.Write("/etc/crio/crio.conf.d/10-crio.conf", "[crio.image]\n  pause_image=\"r.example/pause:1\"\n");
+        host.Write("/etc/crio/crio.conf.d/20-more.conf", "[crio.image]\n# pause_image = \"b\"\n");
+        Assert.Equal("r.example/pause:1", Assert.Single(await LookAsync(host)).SandboxImage);
+        host.Install("crio", "[ \"$*\" = config ] && printf '# [crio.image]\\n# pause_image = \"the/default\"\\n'");
+        Assert.Equal("the/default", Assert.Single(await LookAsync(host)).SandboxImage);
+    }
+
+    [Fact]
+    public async Task B34_The_sandbox_image_of_Docker_is_the_kubelets_and_of_cri_dockerd_its_own()
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "docker.sock", "cri-dockerd.sock");
+        host.Install("cri-dockerd", "[ \"$1\" = --help ] && echo '      --pod-infra-container-image string   The image (default \"its/default\")'");
+        Assert.Equal(["its/default", null], (await LookAsync(host)).Select(r => r.SandboxImage));
+        using HostProcess running = host.Start("/bin/sh", "-c", "read -r line; :", "x", "--pod-infra-container-image=r.example/pause:1");
+        host.Unit(pid: running.Id);
+        Assert.Equal(["r.example/pause:1", "r.example/pause:1"], (await LookAsync(host)).Select(r => r.SandboxImage));
+    }
+
+    [Theory]
+    [MemberData(nameof(Shells))]
+    public async Task Docker_is_asked_or_its_file_is_read(string shell)
+    {
+        await using TestHost host = await HostAsync(shell, "docker.sock", "cri-dockerd.sock");
+        Assert.Equal([(EtcdContainerRuntime.CriDockerd, null), (EtcdContainerRuntime.Docker, (string?)null)], await DriversAsync(host));
+        host.Write("/etc/docker/daemon.json", "{ \"exec-opts\": [\"native.cgroupdriver=systemd\"], \"log-driver\": \"none\" }");
+        Assert.Equal([(EtcdContainerRuntime.CriDockerd, "systemd"), (EtcdContainerRuntime.Docker, (string?)"systemd")], await DriversAsync(host));
+        host.Install("docker", "[ \"$*\" = 'info --format {{.CgroupDriver}}' ] && echo cgroupfs");
+        Assert.Equal([(EtcdContainerRuntime.CriDockerd, "cgroupfs"), (EtcdContainerRuntime.Docker, (string?)"cgroupfs")], await DriversAsync(host));
+    }
+
+    [Fact]
+    public async Task All_runtimes_are_told_and_the_look_changes_nothing()
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock", "cri-dockerd.sock", "docker.sock");
+        string before = host.Snapshot();
+        Assert.Equal(Enum.GetValues<EtcdContainerRuntime>(), (await LookAsync(host)).Select(r => r.Runtime));
+        Assert.Equal(before, host.Snapshot());
+    }
+
+    /// <summary>A host whose /run holds these sockets and nothing else; /var/run leads there, as on every host of today.</summary>
+    internal static async Task<TestHost> HostAsync(List<Socket> sockets, string shell, params string[] names)
+    {
+        TestHost host = await TestHost.CreateAsync(shell);
+        string run = Directory.CreateDirectory(Path.Combine(host.Root, "run")).FullName;
+        foreach (string path in names.Select(name => Path.Combine(run, name)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Bind(new UnixDomainSocketEndPoint(path));
+            sockets.Add(socket);
+        }
+
+        host.Around(OwnFolders);
+        return host;
+    }
+
+    /// <summary>None of the programs somebody put into this machine's /usr/local.</summary>
+    internal const string OwnFolders = "mount -t tmpfs tmpfs /usr/local";
+
+    private static FoundRuntime Containerd(string? driver, Version? version = null)
+        => new(EtcdContainerRuntime.Containerd, "/var/run/containerd/containerd.sock", driver, version);
+
+    private static async Task<IReadOnlyList<FoundRuntime>> LookAsync(TestHost host)
+        => (await host.Session.AskAsync(KubeletFacts.Query, TestContext.Current.CancellationToken)).Runtimes;
+
+    private static async Task<(EtcdContainerRuntime, string?)[]> DriversAsync(TestHost host)
+        => [.. (await LookAsync(host)).Select(r => (r.Runtime, r.CgroupDriver))];
+
+    private static string Answer(TestHost host) => System.Text.Encoding.UTF8.GetString(host.Traffic[^1].Result!.Output.Span);
+
+    private Task<TestHost> HostAsync(string shell, params string[] names) => HostAsync(_sockets, shell, names);
+}

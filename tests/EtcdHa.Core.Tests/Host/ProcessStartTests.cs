@@ -1,0 +1,41 @@
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Tests.Host;
+
+[Integration]
+public sealed class ProcessStartTests
+{
+    private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
+
+    [Fact]
+    public async Task An_API_server_is_too_old_when_the_file_of_CAs_was_changed_after_its_start()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write(Authority, "both", "644");
+        string program = Path.Combine(host.Root, "kube-apiserver");
+        File.CreateSymbolicLink(program, "/usr/bin/dash");
+        using HostProcess server = host.Start(program, "-c", "read -r line; :");
+        foreach ((int hours, bool isTooOld) in new[] { (-1, false), (1, true) })
+        {
+            File.SetLastWriteTimeUtc(host[Authority], DateTime.UtcNow.AddHours(hours));
+            Assert.Equal(
+                isTooOld,
+                await host.Session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, Authority), TestContext.Current.CancellationToken));
+        }
+
+        Assert.True(await host.Session.AskAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public async Task A_test_host_does_not_see_the_processes_of_another()
+    {
+        await using TestHost one = await TestHost.CreateAsync();
+        await using TestHost other = await TestHost.CreateAsync();
+        string program = Path.Combine(one.Root, "kube-apiserver");
+        File.CreateSymbolicLink(program, "/usr/bin/dash");
+        using HostProcess server = one.Start(program, "-c", "read -r line; :");
+
+        Assert.True(await one.Session.AskAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+        Assert.False(await other.Session.AskAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+    }
+}

@@ -1,0 +1,154 @@
+using System.Text;
+using EtcdHa.Core.Tests.Transport.Ssh;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.SshNet;
+
+namespace EtcdHa.Core.Tests.Transport.Shell;
+
+/// <summary>Scripts that share a shell of root's, through a real sshd. A script's <c>$PPID</c> is that shell.</summary>
+[Integration]
+public sealed class RootShellTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public Task Scripts_share_a_shell_and_nothing_else() => WithShellAsync(async shell =>
+    {
+        HashSet<string> shells = [];
+        for (int i = 0; i < 10; i++)
+        {
+            RemoteOutput output = await shell.RunAsync(
+                Root($"echo $PPID; printf %s \"${{left-}}$PWD $(umask) {i}\" >&2; export left=over; cd /tmp; umask 0; exit {i}"), Token);
+
+            Assert.Equal((i, $"/ 0077 {i}"), (output.ExitCode, Encoding.UTF8.GetString(output.ErrorOutput.Span)));
+            shells.Add(output.Text);
+        }
+
+        // A busy machine may let one of them idle out.
+        Assert.InRange(shells.Count, 1, 5);
+    });
+
+    [Fact]
+    public Task Inputs_that_are_left_unread_are_neither_run_nor_given_to_the_next() => WithShellAsync(async shell =>
+    {
+        ReadOnlyMemory<byte>[] inputs = ["one"u8.ToArray(), "exit 7"u8.ToArray(), "exit 7"u8.ToArray(), default, new byte[100_000]];
+
+        Assert.Equal("one", (await shell.RunAsync(Root("input") with { Inputs = inputs }, Token)).Text);
+        Assert.Equal("two", (await shell.RunAsync(Root("input") with { Inputs = ["two"u8.ToArray()] }, Token)).Text);
+    });
+
+    [Fact]
+    public Task A_program_may_read_the_input_to_its_end() => WithShellAsync(async shell => Assert.Equal(
+        "all", (await shell.RunAsync(Root("base64 -d <&3") with { Inputs = ["all"u8.ToArray()], ReadsInputItself = true }, Token)).Text));
+
+    [Fact]
+    public Task An_idle_shell_ends_and_the_next_script_gets_another() => WithShellAsync(async shell =>
+    {
+        await RequireGoneAsync(await RunAsync(shell, "echo $PPID"));
+
+        Assert.Equal("next", await RunAsync(shell, "echo next"));
+    });
+
+    [Fact]
+    public Task A_script_whose_shell_is_killed_is_an_error_and_is_not_run_again() => WithShellAsync(async shell =>
+    {
+        string file = await RunAsync(shell, "mktemp");
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => RunAsync(shell, $"echo ran >> {file}; kill -KILL 0"));
+
+        Assert.Equal(("RemoteScriptKilled", "ran"), (error.ErrorId, await RunAsync(shell, $"cat {file}; rm {file}")));
+    });
+
+    [Fact]
+    public Task A_later_script_that_is_stopped_ends_on_the_host() => WithShellAsync(async shell =>
+    {
+        string file = await RunAsync(shell, "mktemp");
+        using CancellationTokenSource stop = new();
+        Task running = shell.RunAsync(Root($"sleep 600 & echo $! > {file}; wait"), stop.Token);
+        string sleeper = await RunAsync(shell, $"until [ -s {file} ]; do sleep 0.05; done; cat {file}; rm {file}");
+
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        await RequireGoneAsync(sleeper);
+    });
+
+    [Fact]
+    public Task A_shell_that_is_never_idle_does_not_keep_the_only_session() => WithShellAsync(
+        async shell =>
+        {
+            await RunAsync(shell, ":");
+            Task<RemoteOutput> other = shell.RunAsync(new("ask", "printf other"), Token);
+            while (!other.IsCompleted)
+            {
+                await RunAsync(shell, ":");
+                await Task.Delay(200, Token);
+            }
+
+            Assert.Equal("other", (await other).Text);
+        },
+        "MaxSessions 1");
+
+    [Theory]
+    [InlineData("2>/dev/null")]
+    [InlineData("2>&1")]
+    [InlineData("| tac | tac")]
+    public Task A_host_that_drops_merges_or_holds_back_a_stream_is_answered_all_the_same(string wrapper) => WithShellAsync(
+        async shell =>
+        {
+            for (int i = 0; i < 3; i++)
+            {
+                Assert.Contains("said", await RunAsync(shell, "echo said"), StringComparison.Ordinal);
+            }
+        },
+        $"ForceCommand sh -c \"$SSH_ORIGINAL_COMMAND\" {wrapper}");
+
+    [Fact]
+    public async Task A_shell_takes_no_script_after_five_seconds_whoever_sends_it()
+    {
+        await using LocalShellTransport host = new();
+        byte[] lines =
+        [
+            .. RemoteShellProtocol.EncodeTurn(Root("sleep 5"), "first", isFirst: true),
+            .. RemoteShellProtocol.EncodeTurn(Root(":"), "late", isFirst: false),
+        ];
+
+        SshExecResult result = await host.ExecuteAsync(RemoteShellProtocol.Command(new(), "first"), lines, Token);
+
+        Assert.EndsWith("first next\n", Encoding.UTF8.GetString(result.Output.Span), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public Task No_shell_waits_behind_a_password() => WithShellAsync(
+        async shell => Assert.Equal("", await RunAsync(shell, "timeout 20 cat <&3")),
+        sudo: new(EtcdSudoMode.Auto, new System.Net.NetworkCredential("", "secret").SecurePassword));
+
+    [Fact]
+    public async Task A_turn_ends_when_both_streams_have_said_the_last_word_however_it_is_cut()
+    {
+        SshDialogue dialogue = new();
+        Task answered = dialogue.Ask(default, "over"u8.ToArray())!;
+        dialogue.Hear("over, and noise"u8, isError: false);
+        dialogue.Hear("late ov"u8, isError: true);
+        Assert.NotSame(answered, await Task.WhenAny(answered, Task.Delay(50, Token)));
+
+        dialogue.Hear("er"u8, isError: true);
+
+        await answered.Guarded();
+    }
+
+    private static RemoteScript Root(string text) => new("try", text) { AsRoot = true };
+
+    private static async Task<string> RunAsync(RemoteShell shell, string text) => (await shell.RunAsync(Root(text), Token)).Text.Trim();
+
+    // One that has ended and that nobody has waited for has no directory any more.
+    private static Task RequireGoneAsync(string pid) => HangGuard.UntilAsync(() => !Directory.Exists($"/proc/{pid}/cwd"));
+
+    private static async Task WithShellAsync(Func<RemoteShell, Task> test, string config = "MaxSessions 10", RemoteSudo? sudo = null)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        await using TestSshd sshd = await TestSshd.StartAsync(config);
+        await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
+        await test(new RemoteShell(transport, "host", sudo));
+    }
+}

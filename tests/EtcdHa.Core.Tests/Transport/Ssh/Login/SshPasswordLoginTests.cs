@@ -1,0 +1,22 @@
+using EtcdHa.Core.Transport.Ssh.Login;
+
+namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
+
+/// <summary>Which questions of keyboard-interactive get the password.</summary>
+public sealed class SshPasswordLoginTests
+{
+    [Theory]
+    [InlineData("Password: ", true)]
+    [InlineData("(ubuntu@infra0) Password: ", true)]
+    [InlineData("ubuntu@EXAMPLE.COM's password: ", true)]
+    [InlineData("LDAP Password: ", true)]
+    [InlineData("Verification code: ", false)]
+    [InlineData("Password & verification code: ", false)]
+    [InlineData("One-time password (OATH) for `ubuntu': ", false)]
+    [InlineData("New password: ", false)]
+    [InlineData("Enter PASSCODE: ", false)]
+    [InlineData("PIN: ", false)]
+    [InlineData("", false)]
+    public void Only_a_question_for_the_accounts_password_is_answered(string question, bool isAnswered)
+        => Assert.Equal(isAnswered, SshPasswordLogin.AsksForPassword(question));
+}
