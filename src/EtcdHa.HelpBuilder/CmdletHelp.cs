@@ -89,10 +89,14 @@ internal sealed class CmdletHelp
         .. parameters.Where(p => !Cmdlet.CommonParameters.Contains(p.Name))
             .OrderBy(p => p.Position < 0 ? int.MaxValue : p.Position)
             .ThenBy(p => !p.IsMandatory)
+            .ThenByDescending(p => Depth(Property(p.Name)?.DeclaringType))
             .ThenBy(p => Property(p.Name)?.MetadataToken ?? int.MaxValue)
             .ThenByDescending(p => p.Name, StringComparer.Ordinal)
             .Select(Describe),
     ];
+
+    // A cmdlet's own parameters come before the inherited ones, whatever the order of the source files is.
+    private static int Depth(Type? type) => type is null ? 0 : 1 + Depth(type.BaseType);
 
     private Parameter Describe(CommandParameterInfo parameter)
     {
