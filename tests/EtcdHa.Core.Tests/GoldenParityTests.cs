@@ -16,7 +16,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     private const string Different = "different";
     private const string Nothing = "–";
 
-    private static readonly string[] CertificateNames = [KubeadmCertificates.AuthorityName, .. KubeadmCertificates.LeafNames];
+    private static readonly string[] CertificateNames = [KubeadmCertificates.CaName, .. KubeadmCertificates.LeafNames];
 
     private static readonly string[] Columns = ["config", "manifest", .. CertificateNames.Select(n => n.Split('/')[^1]), "images"];
 

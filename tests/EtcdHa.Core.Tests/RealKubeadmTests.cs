@@ -63,7 +63,7 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
     // Certificates are compared without their random parts.
     private static bool IsCurrent(string folder, string file, Dictionary<string, string> files, string version)
     {
-        const string Authority = $"pki/{KubeadmCertificates.AuthorityName}.crt";
+        const string Authority = $"pki/{KubeadmCertificates.CaName}.crt";
         bool beginsWithAuthority = KubeadmCertificateRules.Of(KubernetesVersion.Parse(version)).LeafBackdating is null;
         string Comparable(Func<string, string> read) => file == Authority ? DerOutline.OfAuthority(read(file))
             : file.EndsWith(".crt", StringComparison.Ordinal) ? DerOutline.OfLeaf(read(file), read(Authority), beginsWithAuthority)
@@ -86,7 +86,7 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
         foreach (RealKubeadmCase golden in RealKubeadmCase.Of(version))
         {
             string root = NewRoot(golden.Config);
-            string[] certificates = golden.HasCertificates ? [KubeadmCertificates.AuthorityName, .. KubeadmCertificates.LeafNames] : [];
+            string[] certificates = golden.HasCertificates ? [KubeadmCertificates.CaName, .. KubeadmCertificates.LeafNames] : [];
             Dictionary<string, string> files = folders[golden.Name] = new() { ["config.yaml"] = golden.Config };
             files["images-list.txt"] = await AcceptAsync(version, root);
             foreach (string name in certificates)

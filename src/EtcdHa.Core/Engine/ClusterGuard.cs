@@ -17,7 +17,8 @@ namespace EtcdHa.Core.Engine;
 /// <param name="hosts">The command's connections.</param>
 /// <param name="newHealth">Creates a client for etcd's API.</param>
 internal sealed class ClusterGuard(
-    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<ClusterHealth> newHealth, int throttleLimit,
+    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<EtcdClusterClient> newHealth,
+    int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
     // A command that takes its locks this soon has not waited for a confirmation, so a second inspection would find the same.
@@ -147,9 +148,9 @@ internal sealed class ClusterGuard(
         var folder = new StagingFolder(stagingPath);
         return new(stagingPath)
         {
-            HasCaKey = File.Exists(folder.AuthorityKeyPath),
+            HasCaKey = File.Exists(folder.CaKeyPath),
             IsRotatingCa = new StagedRotation(folder).Begun is not null,
-            Authority = StagedMember.ReadCertificate(folder, folder.AuthorityCertificatePath),
+            Ca = StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
             Leaves = (from member in topology.Members
                       from name in KubeadmCertificates.LeafNames
                       let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(member, name))
@@ -170,16 +171,16 @@ internal sealed class ClusterGuard(
             return facts;
         }
 
-        await using ClusterHealth health = newHealth();
+        await using EtcdClusterClient health = newHealth();
         try
         {
-            EtcdEndpointHealth? speaker = (await health.CheckAsync(running, cancellationToken))
+            EtcdEndpointHealth? endpoint = (await health.CheckAsync(running, cancellationToken))
                 .Where(row => row is { HasQuorum: true, ClusterId: not null })
                 .MaxBy(row => (row.ClusterId == facts.ClusterId, row.IsLeader == true));
-            IReadOnlyList<EtcdClusterMember>? list = speaker is not null && speaker.ClusterId == facts.ClusterId
-                ? await health.MembersAsync(running, speaker.Member!, cancellationToken)
+            IReadOnlyList<EtcdClusterMember>? list = endpoint is not null && endpoint.ClusterId == facts.ClusterId
+                ? await health.MembersAsync(running, endpoint.Member!, cancellationToken)
                 : null;
-            return facts with { RunningClusterId = speaker?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
+            return facts with { RunningClusterId = endpoint?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
         }
         catch (EtcdCertificateException)
         {
@@ -202,14 +203,14 @@ internal sealed class ClusterGuard(
         // The workstation may not know the host's SSH key, and the member may be stopped, so both ways are tried.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
-            HostEtcd? host = await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
+            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
             await hosts.CloseAsync(member);
             if (host is not null)
             {
                 return host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == facts.ClusterId;
             }
 
-            await using ClusterHealth health = newHealth();
+            await using EtcdClusterClient health = newHealth();
             try
             {
                 // The name selects the client certificate in the staging folder.

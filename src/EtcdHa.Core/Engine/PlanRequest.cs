@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Engine;
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)
 {
     /// <summary>Where the steps on the workstation take new keys from; null: they make them.</summary>
-    public KeyStock? Keys { get; init; }
+    public KeyPool? Keys { get; init; }
 
-    public MemberSite Site(EtcdMember member, HostSession session)
+    public MemberTarget Target(EtcdMember member, HostSession session)
         => new(Topology, member, session.HostName, StagingPath) { Settings = Settings };
 }

@@ -17,6 +17,6 @@ internal sealed record RunSettings
     /// <summary>True when the run has only completed once its members are healthy.</summary>
     public bool AwaitsHealth { get; init; }
 
-    public GovernorSettings Governor { get; init; } = new();
+    public QuorumGuardSettings QuorumGuard { get; init; } = new();
     public string ModuleVersion { get; init; } = "";
 }

@@ -14,7 +14,7 @@ internal sealed record AppliedDecisions(bool HasCaKey, EtcdBackupScheduleSetting
 
     public static HostQuery<AppliedDecisions> Query(EtcdTopology topology)
     {
-        string key = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityKeyFile);
+        string key = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaKeyFile);
         return new(
             $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{ScheduledBackups.SettingsScript}",
             answer => new(answer.Value("has-ca-key") is not null, ScheduledBackups.ReadSettings(answer)));

@@ -58,7 +58,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     {
         try
         {
-            return await (await OpenAsync(member, cancellationToken)).AskAsync(query, cancellationToken);
+            return await (await OpenAsync(member, cancellationToken)).QueryAsync(query, cancellationToken);
         }
         catch (EtcdHaException e)
         {
@@ -101,14 +101,14 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         => connector.ConnectAsync(resolve(member), cancellationToken);
 
     /// <summary>Asks a host that may be out of reach; null when it does not answer in time.</summary>
-    public async Task<T?> TryAskAsync<T>(EtcdMember member, HostQuery<T> query, TimeSpan time, CancellationToken cancellationToken)
+    public async Task<T?> TryQueryAsync<T>(EtcdMember member, HostQuery<T> query, TimeSpan time, CancellationToken cancellationToken)
         where T : class
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);
         try
         {
-            return await (await OpenAsync(member, limit.Token)).AskAsync(query, limit.Token);
+            return await (await OpenAsync(member, limit.Token)).QueryAsync(query, limit.Token);
         }
         catch (Exception e) when (e is EtcdHaException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {

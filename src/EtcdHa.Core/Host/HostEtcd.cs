@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Host;
 /// <param name="Manifest">The member's manifest; null: none. Where one is, an etcd may run in a moment.</param>
 /// <param name="Data">Whose data lies in the topology's data directory.</param>
 internal sealed record HostEtcd(
-    IReadOnlyList<EtcdProcess> All, IReadOnlyList<EtcdProcess> Own, bool IsKubeletRunning, string? Manifest, DataDirectoryJudgement Data)
+    IReadOnlyList<EtcdProcess> All, IReadOnlyList<EtcdProcess> Own, bool IsKubeletRunning, string? Manifest, DataOwnership Data)
 {
     private static readonly string ManifestScript = $$"""
         if [ -e {{MemberSteps.ManifestPath}} ]; then printf 'manifest|%s\n' "$(head -c 65536 {{MemberSteps.ManifestPath}} | base64 -w0)"
@@ -62,7 +62,7 @@ internal sealed record HostEtcd(
     public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
         && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));
 
-    private FoundPod? Pod => (Manifest ?? Stopped) is { } manifest ? FoundPod.Read(manifest) : null;
+    private ObservedPod? Pod => (Manifest ?? Stopped) is { } manifest ? ObservedPod.Read(manifest) : null;
 
     public static HostQuery<HostEtcd> Query(EtcdTopology topology, EtcdMember member)
     {
@@ -74,7 +74,7 @@ internal sealed record HostEtcd(
             [.. answer.Of(processes).Where(p => p.IsOf(topology, member))],
             answer.State.Units[MemberSteps.KubeletUnit].IsRunning,
             answer.Of(ManifestQuery),
-            DataDirectoryJudgement.Of(topology, member, answer.Of(data)))
+            DataOwnership.Of(topology, member, answer.Of(data)))
         {
             Stopped = answer.Of(StoppedQuery),
             DataIds = answer.Of(data).Metadata,

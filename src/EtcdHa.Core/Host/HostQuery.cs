@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>A question to a host, which changes nothing. Any number are asked in one round trip, what several need only once.</summary>
-/// <param name="Script">Prints lines for a <see cref="RemoteAnswer"/>; relies on <see cref="HostLook.Identity"/> only.</param>
+/// <param name="Script">Prints lines for a <see cref="RemoteAnswer"/>; relies on <see cref="StatScript.Identity"/> only.</param>
 internal record HostQuery(string Script)
 {
     /// <summary>The line before what each script prints.</summary>

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Host;
 /// <summary>One member's host: asks it and changes it behind its lock, anew when a connection drops (<see cref="DropPolicy"/>).</summary>
 internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropPolicy policy, OperationLog log) : IAsyncDisposable
 {
-    private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PlaceTimeout = TimeSpan.FromSeconds(120);
 
     private readonly long _startedAt = Stopwatch.GetTimestamp();
@@ -60,17 +60,17 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
 
     /// <summary>Looks at everything that some steps are about.</summary>
     public async Task<HostState> ObserveAsync(IReadOnlyList<HostStep> steps, CancellationToken cancellationToken)
-        => (await AskAsync([new HostQuery("") { Steps = steps }], cancellationToken)).State;
+        => (await QueryAsync([new HostQuery("") { Steps = steps }], cancellationToken)).State;
 
-    public async Task<T> AskAsync<T>(HostQuery<T> query, CancellationToken cancellationToken)
-        => (await AskAsync([query], cancellationToken)).Of(query);
+    public async Task<T> QueryAsync<T>(HostQuery<T> query, CancellationToken cancellationToken)
+        => (await QueryAsync([query], cancellationToken)).Of(query);
 
     /// <summary>Asks everything in one round trip.</summary>
     /// <param name="mayFail">As <see cref="HostQuery.Join"/> has it.</param>
     /// <param name="known">An answer that still holds: what it tells is not asked again, and where that is all, nothing is.</param>
     /// <exception cref="EtcdSudoException">The look needs root and sudo did not give it.</exception>
     /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
-    public async Task<HostAnswer> AskAsync(
+    public async Task<HostAnswer> QueryAsync(
         IEnumerable<HostQuery> queries, CancellationToken cancellationToken, bool mayFail = false, HostAnswer? known = null)
     {
         HostQuery[] all = [.. queries.SelectMany(q => q.WithNeeds)];
@@ -81,13 +81,13 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         string[] scripts = [.. all.Select(q => q.Script).Where(s => s.Length > 0).Distinct()];
         if (known is null)
         {
-            return await LookAsync(paths, units, scripts, mayFail, cancellationToken);
+            return await InspectAsync(paths, units, scripts, mayFail, cancellationToken);
         }
 
         (paths, units) = ([.. paths.Except(known.State.Paths.Keys)], [.. units.Except(known.State.Units.Keys)]);
         string[] open = [.. scripts.Except(known.Parts.Keys)];
         HostAnswer rest = paths.Length + units.Length + open.Length == 0
-            ? new(known.State, "") : await LookAsync(paths, units, open, mayFail, cancellationToken);
+            ? new(known.State, "") : await InspectAsync(paths, units, open, mayFail, cancellationToken);
         return rest.With(known, scripts);
     }
 
@@ -100,14 +100,14 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostReadOnly</c>, <c>HostFileSystemsDiffer</c>.</exception>
     public async Task PlaceAsync(IReadOnlyList<StepChange> changes, HostState state, CancellationToken cancellationToken)
     {
-        HostStep[] wanted = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep).Select(c => c.Step)];
-        if (wanted.Length == 0)
+        HostStep[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep).Select(c => c.Step)];
+        if (desired.Length == 0)
         {
             return;
         }
 
         string placement = Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
-        IEnumerable<string> stages = wanted.OfType<FileStep>().Where(f => !f.IsInHome).Select(f => f.StageIn.TrimEnd('/')).Distinct();
+        IEnumerable<string> stages = desired.OfType<FileStep>().Where(f => !f.IsInHome).Select(f => f.StageIn.TrimEnd('/')).Distinct();
         RemoteOutput placed = await RepeatAsync(
             (attempt, _) =>
             {
@@ -160,18 +160,18 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         await link.DisposeAsync();
     }
 
-    private async Task<HostAnswer> LookAsync(
+    private async Task<HostAnswer> InspectAsync(
         string[] paths, string[] units, string[] scripts, bool mayFail, CancellationToken cancellationToken)
     {
-        string script = HostLook.Script(paths, units) + HostLockScript.Look + HostQuery.Join(scripts, mayFail);
-        RemoteOutput output = await RunAsync("look at the host", script, LookTimeout, cancellationToken, repeatable: true);
+        string script = StatScript.Script(paths, units) + HostLockScript.Look + HostQuery.Join(scripts, mayFail);
+        RemoteOutput output = await RunAsync("look at the host", script, QueryTimeout, cancellationToken, repeatable: true);
         RemoteAnswer answer = output.ThrowIfFailed().Answer;
         _lock?.Saw(answer);
         _openRun = answer.Value("open");
 
         // Where a script may have failed, or a name on the host looks like the line between two, nothing is kept for later.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
-        return new HostAnswer(HostLook.Read(answer, paths, units), answer.Text)
+        return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {
             Parts = !mayFail && parts.Length == scripts.Length ? scripts.Zip(parts).ToDictionary() : [],
         };

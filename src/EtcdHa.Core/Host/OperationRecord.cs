@@ -12,7 +12,7 @@ internal enum OperationKind
 }
 
 /// <summary>Records on the hosts that an operation has started, so that every workstation knows about it. A record is a file that holds
-/// the command which finishes the operation. A restore has its own record, <see cref="DataDirectory.RestoreMark"/>.</summary>
+/// the command which finishes the operation. A restore has its own record, <see cref="RestoreMark"/>.</summary>
 /// <remarks>A host that is unreachable when the operation finishes keeps its record. Readers therefore believe a record only while the
 /// cluster is in the intermediate state.</remarks>
 internal static class OperationRecord

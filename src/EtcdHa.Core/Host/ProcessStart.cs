@@ -9,7 +9,7 @@ internal static class ProcessStart
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // As HostLook tells it of a unit's process: rounded up. A process in another network namespace belongs to a tenant's pod.
+    // As StatScript tells it of a unit's process: rounded up. A process in another network namespace belongs to a tenant's pod.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)

@@ -45,21 +45,21 @@ internal static class ClientCertificateFiles
         return (client == EtcdClientIdentity.Healthcheck && (caPath ?? certificatePath ?? keyPath) is null
             && !staging.Files.Exists(staging.KeyPath(member, name))
                 ? ForTheMoment(staging, topology, member, name) : null)
-            ?? Read(caPath ?? staging.AuthorityCertificatePath, certificatePath ?? staging.CertificatePath(member, name),
+            ?? Read(caPath ?? staging.CaCertificatePath, certificatePath ?? staging.CertificatePath(member, name),
             keyPath ?? staging.KeyPath(member, name));
     }
 
     /// <summary>A client with a certificate that is made for the moment and written nowhere; null where the CA's key is not here.</summary>
     public static EtcdClientCredentials? ForTheMoment(StagingFolder staging, EtcdTopology topology, EtcdMember member, string name)
         => ForTheMoment(
-            staging.Authority, staging.Files.ReadText(staging.AuthorityCertificatePath) ?? "",
+            staging.Ca, staging.Files.ReadText(staging.CaCertificatePath) ?? "",
             KubeadmCertificates.LeafOf(topology, member, name));
 
     /// <summary>The same of any CA and profile.</summary>
     /// <param name="trustPem">The CAs whose servers it trusts.</param>
-    public static EtcdClientCredentials? ForTheMoment(StagedAuthority authority, string trustPem, CertificateProfile profile)
+    public static EtcdClientCredentials? ForTheMoment(StagedCa ca, string trustPem, CertificateProfile profile)
     {
-        using IssuingAuthority? issuer = authority.Issuer();
+        using IssuingCa? issuer = ca.Issuer();
         if (issuer is null)
         {
             return null;

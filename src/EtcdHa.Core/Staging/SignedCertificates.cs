@@ -21,8 +21,8 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     /// expired; <c>CertificateExists</c>; <c>CertificateAuthorityMissing</c>, or what is there cannot be the CA.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
-        string authority = folder.Authority.ReadPair(now).CertificatePem;
-        string text = Encoding.UTF8.GetString(StagedAuthority.ReadForeign(path));
+        string ca = folder.Ca.ReadPair(now).CertificatePem;
+        string text = Encoding.UTF8.GetString(StagedCa.ReadForeign(path));
         string[] all = [.. Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))];
         if (all.Length == 0)
         {
@@ -37,29 +37,29 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         {
             if (request is null)
             {
-                RefuseUnlessAuthority(pem);
+                RefuseUnlessCa(pem);
             }
             else if (members.Contains(request.Member))
             {
-                Check(pem, request, authority, force);
+                Check(pem, request, ca, force);
             }
         }
 
         return signed.All(s => s.Request is null) ? throw NotRequested(all[0])
             : [.. signed.Where(s => s.Request is not null && members.Contains(s.Request.Member))
-                .Select(s => Stage(s.Pem, s.Request!, authority))];
+                .Select(s => Stage(s.Pem, s.Request!, ca))];
     }
 
-    private void Check(string pem, Request request, string authority, bool force)
+    private void Check(string pem, Request request, string ca, bool force)
     {
         (EtcdMember member, CertificateProfile profile, CertificateKey? key) = request;
-        IReadOnlyList<string> Findings(string pem) => CertificateChecks.CheckLeaf(pem, key, authority, profile, topology.KeyAlgorithm, now);
+        IReadOnlyList<string> Findings(string pem) => CertificateChecks.CheckLeaf(pem, key, ca, profile, topology.KeyAlgorithm, now);
         if (Findings(pem) is [_, ..] findings)
         {
             string all = string.Join("; ", findings);
             string requestPath = folder.RequestPath(member, profile.Name);
             throw new EtcdCertificateException(
-                "CertificateRefused", path, profile.Name, member.Name, all, requestPath, folder.AuthorityCertificatePath);
+                "CertificateRefused", path, profile.Name, member.Name, all, requestPath, folder.CaCertificatePath);
         }
 
         string place = folder.CertificatePath(member, profile.Name);
@@ -69,27 +69,27 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    private EtcdMemberCertificate Stage(string pem, Request request, string authority)
+    private EtcdMemberCertificate Stage(string pem, Request request, string ca)
     {
         (EtcdMember member, string name) = (request.Member, request.Profile.Name);
         string place = folder.CertificatePath(member, name);
         _warnings.AddRange(CertificateChecks.Surplus(pem, request.Profile)
             .Select(more => $"{path}: {name} of {member}: {more}. etcd takes it."));
-        _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.AuthorityName), authority);
+        _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca);
         _files.Protect(folder.KeyPath(member, name));
         EtcdChange status = _files.WriteText(place, pem);
         EtcdCertificate certificate = CertificateDocument.TryRead(pem, out _)!.Describe(name, place, folder.KeyPath(member, name), status);
         return new(certificate, topology, member, folder.Path);
     }
 
-    private void RefuseUnlessAuthority(string pem)
+    private void RefuseUnlessCa(string pem)
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
         {
             throw new EtcdCertificateException("CertificateFileEmpty", path, problem);
         }
 
-        if (!certificate.Extensions.IsAuthority)
+        if (!certificate.Extensions.IsCa)
         {
             throw NotRequested(pem);
         }

@@ -32,41 +32,41 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
     /// <summary>Says which certificates <see cref="EnsureAsync"/> would make without replacement, and refuses what it would refuse, but for
     /// keys that were removed: the hosts have them. Writes nothing.</summary>
-    /// <returns>kubeadm's base names, in its order; with <see cref="KubeadmCertificates.AuthorityName"/> first when the member has no copy
+    /// <returns>kubeadm's base names, in its order; with <see cref="KubeadmCertificates.CaName"/> first when the member has no copy
     /// of the CA's.</returns>
     public IReadOnlyList<string> Missing()
     {
         if (!folder.HasCertificates)
         {
-            return [KubeadmCertificates.AuthorityName, .. KubeadmCertificates.LeafNames];
+            return [KubeadmCertificates.CaName, .. KubeadmCertificates.LeafNames];
         }
 
-        StagedAuthority.Pair authority = folder.Authority.ReadPair(now);
-        Leaf[] leaves = Inspect(authority);
-        RefuseFindings(authority, leaves);
-        RequirePermitted(authority, leaves.Where(leaf => !leaf.IsRight));
-        string[] missing = [.. leaves.Where(leaf => !leaf.IsRight).Select(leaf => leaf.Profile.Name)];
-        return missing.Length > 0 && !authority.HasKey ? throw NoAuthorityKey(missing)
-            : _files.Exists(folder.CertificatePath(member, KubeadmCertificates.AuthorityName)) ? missing
-            : [KubeadmCertificates.AuthorityName, .. missing];
+        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        Leaf[] leaves = Inspect(ca);
+        RefuseFindings(ca, leaves);
+        RequirePermitted(ca, leaves.Where(leaf => !leaf.IsValid));
+        string[] missing = [.. leaves.Where(leaf => !leaf.IsValid).Select(leaf => leaf.Profile.Name)];
+        return missing.Length > 0 && !ca.HasKey ? throw NoCaKey(missing)
+            : _files.Exists(folder.CertificatePath(member, KubeadmCertificates.CaName)) ? missing
+            : [KubeadmCertificates.CaName, .. missing];
     }
 
     /// <summary>Refuses where those that are not right could not be replaced. Writes nothing.</summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {
-        StagedAuthority.Pair authority = folder.Authority.ReadPair(now);
-        Leaf[] wanted = [.. Inspect(authority, keysMayBeOnHost: false).Where(leaf => !leaf.IsRight)];
-        RequirePermitted(authority, wanted);
-        if (wanted.Length > 0 && !authority.HasKey)
+        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        Leaf[] desired = [.. Inspect(ca, keysMayBeOnHost: false).Where(leaf => !leaf.IsValid)];
+        RequirePermitted(ca, desired);
+        if (desired.Length > 0 && !ca.HasKey)
         {
-            throw NoAuthorityKey(wanted.Select(leaf => leaf.Profile.Name));
+            throw NoCaKey(desired.Select(leaf => leaf.Profile.Name));
         }
     }
 
     /// <summary>Whether all four are there and right.</summary>
-    public bool AreRight
-        => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Authority.ReadPair(now)).All(leaf => leaf.IsRight);
+    public bool AreValid
+        => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(now)).All(leaf => leaf.IsValid);
 
     /// <summary>The set when all four are there and right; null when some are missing.</summary>
     /// <param name="imported">Those that were just imported, for their status; others are Unchanged.</param>
@@ -78,9 +78,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             return null;
         }
 
-        StagedAuthority.Pair authority = folder.Authority.ReadPair(now);
-        Leaf[] leaves = Inspect(authority);
-        RefuseFindings(authority, leaves);
+        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        Leaf[] leaves = Inspect(ca);
+        RefuseFindings(ca, leaves);
         Dictionary<string, EtcdChange> changes = imported.GroupBy(c => c.Name).ToDictionary(g => g.Key, g => g.Last().Status);
         return Describe(
             [.. leaves.Select(l => Describe(l.Profile, l.Pem!, changes.GetValueOrDefault(l.Profile.Name, EtcdChange.Unchanged)))],
@@ -90,26 +90,26 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     private async Task<EtcdCertificateSet> MakeAsync(
         CertificateReplacement replacement, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
-        StagedAuthority.Pair authority = folder.Authority.ReadPair(now);
+        StagedCa.Pair ca = folder.Ca.ReadPair(now);
         bool replace = replacement != CertificateReplacement.None;
-        Leaf[] leaves = Inspect(authority, keysMayBeOnHost: !replace);
+        Leaf[] leaves = Inspect(ca, keysMayBeOnHost: !replace);
         if (!replace)
         {
-            Refuse(authority, leaves);
+            Refuse(ca, leaves);
         }
 
-        Leaf[] wanted =
+        Leaf[] desired =
         [
             .. leaves.Where(leaf => replacement == CertificateReplacement.All
-                ? leaf.Pem is null || names.Contains(leaf.Profile.Name) : !leaf.IsRight),
+                ? leaf.Pem is null || names.Contains(leaf.Profile.Name) : !leaf.IsValid),
         ];
-        RequirePermitted(authority, wanted);
-        PemWithKey[] made = await IssueAsync(wanted, replacement, cancellationToken)
+        RequirePermitted(ca, desired);
+        PemWithKey[] made = await IssueAsync(desired, replacement, cancellationToken)
             .OrDispose(cancellationToken).ConfigureAwait(false);
         try
         {
             EtcdChange copy =
-                _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.AuthorityName), authority.CertificatePem, replace);
+                _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca.CertificatePem, replace);
             return Describe([.. leaves.Select(leaf => Write(leaf, Array.Find(made, m => m.Profile == leaf.Profile), replace))], copy);
         }
         finally
@@ -141,7 +141,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
 
         var rules = KubeadmCertificateRules.Of(topology);
-        using IssuingAuthority issuer = folder.Authority.Issuer() ?? throw NoAuthorityKey(leaves.Select(l => l.Profile.Name));
+        using IssuingCa issuer = folder.Ca.Issuer() ?? throw NoCaKey(leaves.Select(l => l.Profile.Name));
         return await KeyMaking.AllOrNone(leaves.Select(leaf => Task.Run(
             () =>
             {
@@ -154,31 +154,31 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     }
 
     // kubeadm signs them all the same, and then nobody accepts them.
-    private void RequirePermitted(StagedAuthority.Pair authority, IEnumerable<Leaf> leaves)
+    private void RequirePermitted(StagedCa.Pair ca, IEnumerable<Leaf> leaves)
     {
-        if (CertificateChecks.WhyNotToSign(authority.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
+        if (CertificateChecks.WhyNotToSign(ca.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
         {
-            throw new EtcdCertificateException("CertificateNamesForbidden", member, folder.AuthorityCertificatePath, reason);
+            throw new EtcdCertificateException("CertificateNamesForbidden", member, folder.CaCertificatePath, reason);
         }
     }
 
-    private EtcdCertificateException NoAuthorityKey(IEnumerable<string> wanted)
-        => new("CertificateAuthorityKeyMissing", folder.AuthorityKeyPath, member.Name,
-            string.Join(", ", wanted));
+    private EtcdCertificateException NoCaKey(IEnumerable<string> desired)
+        => new("CertificateAuthorityKeyMissing", folder.CaKeyPath, member.Name,
+            string.Join(", ", desired));
 
-    private Leaf[] Inspect(StagedAuthority.Pair authority, bool keysMayBeOnHost = true)
+    private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
     {
         bool keysWereRemoved = keysMayBeOnHost && folder.KeysWereRemoved(member);
-        return [.. KubeadmCertificates.LeavesOf(topology, member).Select(profile => Inspect(profile, authority, keysWereRemoved))];
+        return [.. KubeadmCertificates.LeavesOf(topology, member).Select(profile => Inspect(profile, ca, keysWereRemoved))];
     }
 
-    private Leaf Inspect(CertificateProfile profile, StagedAuthority.Pair authority, bool keysWereRemoved)
+    private Leaf Inspect(CertificateProfile profile, StagedCa.Pair ca, bool keysWereRemoved)
     {
         string? pem = _files.ReadText(folder.CertificatePath(member, profile.Name));
         using PrivateKey? key = folder.ReadKey(folder.KeyPath(member, profile.Name), out CertificateKey? publicHalf);
-        CertificateKey? compared = keysWereRemoved ? CertificateKey.NotLookedAt : publicHalf;
+        CertificateKey? compared = keysWereRemoved ? CertificateKey.NotInspected : publicHalf;
         IReadOnlyList<string> findings =
-            pem is not null ? CertificateChecks.CheckLeaf(pem, compared, authority.CertificatePem, profile, topology.KeyAlgorithm, now)
+            pem is not null ? CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, topology.KeyAlgorithm, now)
             : publicHalf is null ? []
             : key is null ? [publicHalf.Problem!]
             : key.Algorithm != topology.KeyAlgorithm ? [$"it has no certificate, and {WrongAlgorithm(key, topology)}"]
@@ -189,23 +189,23 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     internal static string WrongAlgorithm(PrivateKey key, EtcdTopology topology)
         => $"its algorithm is {key.AlgorithmName}, the topology asks for {topology.KeyAlgorithm.KubeadmName()}";
 
-    private void Refuse(StagedAuthority.Pair authority, Leaf[] leaves)
+    private void Refuse(StagedCa.Pair ca, Leaf[] leaves)
     {
         if (folder.KeysWereRemoved(member))
         {
             throw new EtcdCertificateException("CertificateKeysRemoved", member, folder.CertificatesFolder(member));
         }
 
-        RefuseFindings(authority, leaves);
+        RefuseFindings(ca, leaves);
     }
 
-    private void RefuseFindings(StagedAuthority.Pair authority, Leaf[] leaves)
+    private void RefuseFindings(StagedCa.Pair ca, Leaf[] leaves)
     {
-        string? copy = _files.ReadText(folder.CertificatePath(member, KubeadmCertificates.AuthorityName));
+        string? copy = _files.ReadText(folder.CertificatePath(member, KubeadmCertificates.CaName));
         string[] wrong =
         [
-            .. copy is null || copy == authority.CertificatePem ? Array.Empty<string>()
-                : [$"{KubeadmCertificates.AuthorityCertificateFile}: it is not the staging folder's CA"],
+            .. copy is null || copy == ca.CertificatePem ? Array.Empty<string>()
+                : [$"{KubeadmCertificates.CaCertificateFile}: it is not the staging folder's CA"],
             .. leaves.Where(leaf => leaf.Findings.Count > 0).Select(leaf =>
                 $"{(leaf.Pem is null ? leaf.Profile.KeyFile : leaf.Profile.CertificateFile)}: {string.Join("; ", leaf.Findings)}"),
         ];
@@ -234,7 +234,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
     private sealed record Leaf(CertificateProfile Profile, string? Pem, bool HasKey, IReadOnlyList<string> Findings)
     {
-        public bool IsRight => Pem is not null && Findings.Count == 0;
+        public bool IsValid => Pem is not null && Findings.Count == 0;
 
         /// <summary>An interrupted run left a key that a certificate can be made for.</summary>
         public bool AwaitsCertificate => Pem is null && HasKey && Findings.Count == 0;

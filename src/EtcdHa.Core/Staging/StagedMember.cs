@@ -20,7 +20,7 @@ internal static class StagedMember
         var folder = new StagingFolder(stagingPath);
         string config = folder.ReadKubeadmConfig(member)
             ?? throw Missing(folder.KubeadmConfigPath(member), "New-EtcdKubeadmConfig", member);
-        includeCaKey = includeCaKey && !folder.HasExternalAuthority(member);
+        includeCaKey = includeCaKey && !folder.HasExternalCa(member);
         IEnumerable<string> files = isPlanned ? PlannedFiles(folder, member, includeCaKey) : KubeadmCertificates.FilesOf(includeCaKey);
         return (ReadFiles(folder, member, files), config);
     }
@@ -44,14 +44,14 @@ internal static class StagedMember
         var folder = new StagingFolder(stagingPath);
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
         IReadOnlyList<StagedFile> files = ReadFiles(
-            folder, member, [KubeadmCertificates.AuthorityCertificateFile, profile.CertificateFile, profile.KeyFile]);
-        string authority = Encoding.UTF8.GetString(files[0].Content.Span);
+            folder, member, [KubeadmCertificates.CaCertificateFile, profile.CertificateFile, profile.KeyFile]);
+        string ca = Encoding.UTF8.GetString(files[0].Content.Span);
         string certificate = Encoding.UTF8.GetString(files[1].Content.Span);
         CertificateKey key = CertificateKey.FromPem(files[2].Content.Span);
         string[] findings =
         [
-            .. CertificateChecks.CheckAuthority(authority, null, now).Select(f => $"{files[0].RelativePath}: {f.Text}"),
-            .. CertificateChecks.CheckLeaf(certificate, key, authority, profile, expected: null, now)
+            .. CertificateChecks.CheckCa(ca, null, now).Select(f => $"{files[0].RelativePath}: {f.Text}"),
+            .. CertificateChecks.CheckLeaf(certificate, key, ca, profile, expected: null, now)
                 .Select(text => $"{files[1].RelativePath}: {text}"),
         ];
         return findings.Length == 0
@@ -74,11 +74,11 @@ internal static class StagedMember
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>.</exception>
     internal static IReadOnlyList<StagedFile> ReadFiles(StagingFolder folder, EtcdMember member, IEnumerable<string> names)
     {
-        string maker = folder.HasExternalAuthority(member) ? "Import-EtcdCertificate" : "New-EtcdCertificateSet";
+        string maker = folder.HasExternalCa(member) ? "Import-EtcdCertificate" : "New-EtcdCertificateSet";
         return [.. names.Select(name =>
         {
             string path = folder.HostFilePath(member, name);
-            return new StagedFile(name, folder.Files.Read(path) ?? throw (name == KubeadmCertificates.AuthorityKeyFile
+            return new StagedFile(name, folder.Files.Read(path) ?? throw (name == KubeadmCertificates.CaKeyFile
                 ? new EtcdStagingException("StagingCaKeyMissing", path, member.Name)
                 : Missing(path, maker, member)));
         })];
@@ -86,7 +86,7 @@ internal static class StagedMember
 
     /// <summary>True for the member whose host gets the CA key: the one that the topology names, unless the CA is external.</summary>
     public static bool GetsCaKey(string stagingPath, EtcdTopology topology, EtcdMember member)
-        => topology.HoldsCaKey(member) && !new StagingFolder(stagingPath).HasExternalAuthority(member);
+        => topology.HoldsCaKey(member) && !new StagingFolder(stagingPath).HasExternalCa(member);
 
     /// <summary>The files that a member's host should have, with the CA key where the topology puts it.</summary>
     public static ExpectedFiles Expect(string stagingPath, EtcdTopology topology, EtcdMember member) => topology.CaKeyHost is null
@@ -98,7 +98,7 @@ internal static class StagedMember
     public static ExpectedFiles Expect(string stagingPath, EtcdMember member, bool includesCaKey)
     {
         var folder = new StagingFolder(stagingPath);
-        includesCaKey = includesCaKey && !folder.HasExternalAuthority(member);
+        includesCaKey = includesCaKey && !folder.HasExternalCa(member);
         Dictionary<string, StagedKey> keys = [];
         foreach (string name in KubeadmCertificates.FilesOf(includesCaKey).Where(StagedFile.IsKeyPath))
         {
@@ -110,12 +110,12 @@ internal static class StagedMember
         }
 
         byte[]? config = folder.Files.Read(folder.KubeadmConfigPath(member));
-        byte[]? authority = folder.Files.Read(folder.CertificatePath(member, KubeadmCertificates.AuthorityName));
+        byte[]? ca = folder.Files.Read(folder.CertificatePath(member, KubeadmCertificates.CaName));
         return new ExpectedFiles(
             stagingPath,
             includesCaKey,
             config is null ? (ReadOnlyMemory<byte>?)null : config,
-            authority is null ? null : Sha256Sum.Of(authority),
+            ca is null ? null : Sha256Sum.Of(ca),
             keys);
     }
 

@@ -37,7 +37,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         }
 
         bool replacesAll = replacement == CertificateReplacement.All;
-        PemWithKey[] made = await KeyMaking.AllOrNone(leaves.Where(l => (replacesAll && names.Contains(l.Profile.Name)) || !l.IsRight)
+        PemWithKey[] made = await KeyMaking.AllOrNone(leaves.Where(l => (replacesAll && names.Contains(l.Profile.Name)) || !l.IsValid)
             .Select(l => Task.Run(() => Request(l.Profile, l.KeepsKey && !replacesAll), cancellationToken)))
             .OrDispose(cancellationToken).ConfigureAwait(false);
         try
@@ -122,7 +122,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
 
     private sealed record Leaf(CertificateProfile Profile, bool HasKey, bool HasRequest, IReadOnlyList<string> Findings)
     {
-        public bool IsRight => HasKey && HasRequest && Findings.Count == 0;
+        public bool IsValid => HasKey && HasRequest && Findings.Count == 0;
 
         /// <summary>The key waits for its request.</summary>
         public bool KeepsKey => HasKey && Findings.Count == 0;

@@ -16,11 +16,11 @@ internal static class StagingContent
         {
             Topology = topology,
             StagingPath = folder.Path,
-            HasCaKey = folder.Files.Exists(folder.AuthorityKeyPath),
+            HasCaKey = folder.Files.Exists(folder.CaKeyPath),
             HasMemberKeys = leaves.Any(leaf => folder.Files.Exists(folder.KeyPath(leaf.Member, leaf.Name))),
             Snapshots = folder.Snapshots.List(),
             NotAfter = leaves.Select(leaf => EndOf(folder.CertificatePath(leaf.Member, leaf.Name))).Min(),
-            CaNotAfter = EndOf(folder.AuthorityCertificatePath),
+            CaNotAfter = EndOf(folder.CaCertificatePath),
         };
 
         DateTimeOffset? EndOf(string path) => folder.Files.ReadText(path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null;
@@ -32,10 +32,10 @@ internal static class StagingContent
         EtcdFoundCertificate place, IEnumerable<EtcdMember> members, CertificateReview review)
     {
         var folder = new StagingFolder(place.StagingPath!);
-        string? authority = folder.Files.ReadText(folder.AuthorityCertificatePath);
-        if (authority is not null)
+        string? ca = folder.Files.ReadText(folder.CaCertificatePath);
+        if (ca is not null)
         {
-            yield return review.Of(place with { Path = folder.AuthorityCertificatePath }, authority, null, null);
+            yield return review.Of(place with { Path = folder.CaCertificatePath }, ca, null, null);
         }
 
         foreach (EtcdMember member in members)
@@ -45,7 +45,7 @@ internal static class StagingContent
                 string path = folder.CertificatePath(member, profile.Name);
                 if (folder.Files.ReadText(path) is { } pem)
                 {
-                    yield return review.Of(place with { Member = member, Name = profile.Name, Path = path }, pem, authority, profile);
+                    yield return review.Of(place with { Member = member, Name = profile.Name, Path = path }, pem, ca, profile);
                 }
             }
         }

@@ -32,7 +32,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         {
             if (!Path.Exists(GitIgnorePath))
             {
-                WriteWhole(GitIgnorePath, Encoding.UTF8.GetBytes(GitIgnore), secret: false, overwrite: true);
+                WriteAtomically(GitIgnorePath, Encoding.UTF8.GetBytes(GitIgnore), secret: false, overwrite: true);
             }
         }
     }
@@ -90,7 +90,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             WriteGitIgnore();
         }
 
-        WriteWhole(path, content, secret, replace);
+        WriteAtomically(path, content, secret, replace);
         return existing is null ? EtcdChange.Created : EtcdChange.Updated;
     }
 
@@ -203,7 +203,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     public static bool IsHeld(Exception e) => e is IOException
         && (OperatingSystem.IsWindows() ? (e.HResult & 0xFFFF) is 32 or 33 : e.HResult == (OperatingSystem.IsLinux() ? 11 : 35));
 
-    private void WriteWhole(string path, ReadOnlySpan<byte> content, bool secret, bool overwrite)
+    private void WriteAtomically(string path, ReadOnlySpan<byte> content, bool secret, bool overwrite)
     {
         string folder = Path.GetDirectoryName(path)!;
         string temporary = Path.Combine(

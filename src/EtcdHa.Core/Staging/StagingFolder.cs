@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Staging;
 internal sealed class StagingFolder
 {
     /// <summary>The start of the base name of a CA that a refresh found to be replaced.</summary>
-    public const string RetiredAuthority = "etcd/retired-ca-";
+    public const string RetiredCa = "etcd/retired-ca-";
 
     private const string KubeadmConfigName = "kubeadmcfg.yaml";
     private const string ManifestName = "etcd.yaml";
@@ -34,20 +34,20 @@ internal sealed class StagingFolder
     }
 
     /// <summary>Where <see cref="NewKey"/> takes keys from; null: it makes them.</summary>
-    public KeyStock? Keys { get; init; }
+    public KeyPool? Keys { get; init; }
 
     public string Path { get; }
     public StagingFiles Files { get; }
-    public StagedAuthority Authority => new(this);
+    public StagedCa Ca => new(this);
     public SafetySnapshots Snapshots => new(this);
-    public string AuthorityCertificatePath => AuthorityPath(KubeadmCertificates.AuthorityName, ".crt");
-    public string AuthorityKeyPath => AuthorityPath(KubeadmCertificates.AuthorityName, ".key");
+    public string CaCertificatePath => CaPath(KubeadmCertificates.CaName, ".crt");
+    public string CaKeyPath => CaPath(KubeadmCertificates.CaName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
     /// <summary>The base names of the CAs that a refresh found to be replaced.</summary>
-    public IEnumerable<string> RetiredAuthorities => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
+    public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
-        .Where(name => name.StartsWith(RetiredAuthority, StringComparison.Ordinal)).Distinct();
+        .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
 
     /// <summary>Whether members are on their way to an older version of etcd: the cluster does not tell which they came from.</summary>
     public bool IsDowngrading
@@ -69,13 +69,13 @@ internal sealed class StagingFolder
     private string DowngradePath => Join(Path, "downgrade.txt");
 
     /// <summary>True when the folder holds the CA or any member's certificate or key: a new CA would not fit them.</summary>
-    public bool HasCertificates => File.Exists(AuthorityCertificatePath) || File.Exists(AuthorityKeyPath)
+    public bool HasCertificates => File.Exists(CaCertificatePath) || File.Exists(CaKeyPath)
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
     /// <summary>Whether a topology's file is the one that this folder keeps beside what was made of it. An operator's own file of the same
     /// name has the staging folder beside it, which is no member's.</summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
-        && (File.Exists(AuthorityCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
+        && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
 
     public StagedCertificates Certificates(EtcdTopology topology, EtcdMember member, DateTimeOffset now)
         => new(this, topology, member, now);
@@ -83,7 +83,7 @@ internal sealed class StagingFolder
     public StagedRequests Requests(EtcdTopology topology, EtcdMember member) => new(this, topology, member);
 
     /// <summary>A file of a CA.</summary>
-    public string AuthorityPath(string name, string extension) => Join(Path, $"{CertificatesName}/{name}{extension}");
+    public string CaPath(string name, string extension) => Join(Path, $"{CertificatesName}/{name}{extension}");
 
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
 
@@ -94,7 +94,7 @@ internal sealed class StagingFolder
     public string CertificatesFolder(EtcdMember member) => Join(MemberFolder(member), CertificatesName);
 
     /// <summary>A certificate of a member.</summary>
-    /// <param name="name">kubeadm's base name; <see cref="KubeadmCertificates.AuthorityName"/> is the member's copy of the CA.</param>
+    /// <param name="name">kubeadm's base name; <see cref="KubeadmCertificates.CaName"/> is the member's copy of the CA.</param>
     public string CertificatePath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".crt");
 
     public string KeyPath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".key");
@@ -104,7 +104,7 @@ internal sealed class StagingFolder
     /// <summary>A file of those that go to a member's host: the CA's key lies once, in the folder's own pki.</summary>
     /// <param name="name">Its path below the certificates directory.</param>
     public string HostFilePath(EtcdMember member, string name)
-        => name == KubeadmCertificates.AuthorityKeyFile ? AuthorityKeyPath : Join(CertificatesFolder(member), name);
+        => name == KubeadmCertificates.CaKeyFile ? CaKeyPath : Join(CertificatesFolder(member), name);
 
     /// <summary>Writes a member's configuration. One that differs only in <c>initial-cluster-state</c> is left as it is.</summary>
     public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => Files.WriteText(
@@ -119,7 +119,7 @@ internal sealed class StagingFolder
     /// <summary>Whether a member's certificates are signed by a CA whose key was never here: there is the CA's certificate without its key,
     /// and a request of the member. A key that is missing for another reason, such as <c>Remove-EtcdStaging</c>, is not taken for
     /// that.</summary>
-    public bool HasExternalAuthority(EtcdMember member) => Files.Exists(AuthorityCertificatePath) && !Files.Exists(AuthorityKeyPath)
+    public bool HasExternalCa(EtcdMember member) => Files.Exists(CaCertificatePath) && !Files.Exists(CaKeyPath)
         && KubeadmCertificates.LeafNames.Any(name => Files.Exists(RequestPath(member, name)));
 
     /// <summary>True when a member has all its certificates and not one key: they were removed, as after <c>Remove-EtcdStaging</c>, and are
@@ -162,7 +162,7 @@ internal sealed class StagingFolder
         using StagingLock? held = TakeLock();
         IEnumerable<string> keys = Files.Folders(Path).SelectMany(folder =>
             CertificateFileNames().Where(n => n.EndsWith(".key", StringComparison.Ordinal)).Select(n => Join(folder, n)));
-        return [.. keys.Concat(keepCaKey ? [] : AuthorityPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
+        return [.. keys.Concat(keepCaKey ? [] : CaPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
     }
 
     /// <summary>Deletes every file with a name and place EtcdHa writes, and the folders that are empty then. The folder keeps no list of
@@ -224,7 +224,7 @@ internal sealed class StagingFolder
         IEnumerable<string> files = CertificateFileNames().Prepend(ManifestName).Prepend(KubeadmConfigName)
             .Select(name => Join(folder, name));
         string[] gone =
-            [.. files.Concat(holdsAuthority ? AuthorityPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
+            [.. files.Concat(holdsAuthority ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
         if (gone.Length > 0)
         {
             // Innermost first.
@@ -237,12 +237,12 @@ internal sealed class StagingFolder
     }
 
     // Of the CA, and of the two it is made of while one takes the other's place.
-    private IEnumerable<string> AuthorityPaths(params string[] extensions)
-        => StagedRotation.Names.Prepend(KubeadmCertificates.AuthorityName).Concat(RetiredAuthorities)
-            .SelectMany(name => extensions.Select(extension => AuthorityPath(name, extension)));
+    private IEnumerable<string> CaPaths(params string[] extensions)
+        => StagedRotation.Names.Prepend(KubeadmCertificates.CaName).Concat(RetiredCas)
+            .SelectMany(name => extensions.Select(extension => CaPath(name, extension)));
 
     // Every certificate, key and request in a member's folder. A ca.key EtcdHa does not write there, but people copy it there by hand.
-    private static IEnumerable<string> CertificateFileNames() => KubeadmCertificates.LeafNames.Append(KubeadmCertificates.AuthorityName)
+    private static IEnumerable<string> CertificateFileNames() => KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName)
         .SelectMany(name => Extensions.Select(extension => $"{CertificatesName}/{name}{extension}"));
 
     private static string Join(string folder, string name) => System.IO.Path.Combine([folder, .. name.Split('/')]);

@@ -63,7 +63,7 @@ internal static class TopologyStore
         // If the smallest edit is not enough, the second attempt also rewrites values that the file only spells differently.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException("TopologyFileUnwritable", path, "its YAML layout cannot be edited in place");
-        WorkstationFile.WriteWhole(path, edited, keepEncoding: true);
+        WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
 
         string? Edit(YamlTree before)
         {
@@ -121,7 +121,7 @@ internal static class TopologyStore
 
         if (withSchema)
         {
-            WorkstationFile.WriteWhole(Path.Combine(Path.GetDirectoryName(path)!, TopologyFile.SchemaFileName), TopologyFile.Schema);
+            WorkstationFile.WriteAtomically(Path.Combine(Path.GetDirectoryName(path)!, TopologyFile.SchemaFileName), TopologyFile.Schema);
         }
     }
 

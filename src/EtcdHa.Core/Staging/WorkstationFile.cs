@@ -21,7 +21,7 @@ internal static class WorkstationFile
             throw new EtcdStagingException("TopologyFileExists", path);
         }
 
-        WriteWhole(path, text);
+        WriteAtomically(path, text);
         return existing is null ? EtcdChange.Created : existing == text ? EtcdChange.Unchanged : EtcdChange.Updated;
     }
 
@@ -41,7 +41,7 @@ internal static class WorkstationFile
     /// secret: the umask decides who reads it.</summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
     /// <remarks>An existing file keeps its mode. With <paramref name="keepEncoding"/> it also keeps its byte order mark.</remarks>
-    public static void WriteWhole(string path, string text, bool keepEncoding = false)
+    public static void WriteAtomically(string path, string text, bool keepEncoding = false)
     {
         try
         {

@@ -27,7 +27,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
     }
 
     /// <summary>Says what is done for all of them.</summary>
-    public void Tell(string doing)
+    public void Report(string doing)
     {
         lock (_lock)
         {

@@ -70,7 +70,7 @@ start_all() {
     healthy
 }
 
-# One argument changed on member after member, with the governor's 5 s between them.
+# One argument changed on member after member, with the quorum guard's 5 s between them.
 roll() { timed restart_each; }
 
 restart_each() {

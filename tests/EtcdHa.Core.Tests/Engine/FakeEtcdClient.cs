@@ -45,8 +45,8 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
     public Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
     {
-        HasNoSpaceAlarm &= call.ErrorId != DataCare.Disarm("1", EtcdAlarmKind.NoSpace).ErrorId;
-        object answer = call.ErrorId == DataCare.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) } : true;
+        HasNoSpaceAlarm &= call.ErrorId != EtcdMaintenance.Disarm("1", EtcdAlarmKind.NoSpace).ErrorId;
+        object answer = call.ErrorId == EtcdMaintenance.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) } : true;
         return Task.FromResult((T)answer);
     }
 

@@ -6,7 +6,7 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Tests.Engine;
 
 /// <summary>Members as healthy as told, by name.</summary>
-internal sealed record FakeHealth : IClusterHealth
+internal sealed record FakeHealth : IEtcdClusterClient
 {
     /// <summary>How a member is at a question, counted from 0.</summary>
     public Func<int, EtcdMember, bool> IsHealthy { get; init; } = (_, _) => true;

@@ -64,7 +64,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         Tier.RequireIntegration();
         Assert.SkipWhen(TestEtcdCluster.EtcdPath is null, "No etcd found: put it on PATH or name it in ETCDHA_TEST_ETCD.");
         var cluster = new RunningCluster(size, peerHost, arguments);
-        await cluster.Folder.Authority.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow.AddDays(-2), Token);
+        await cluster.Folder.Ca.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow.AddDays(-2), Token);
         foreach (EtcdMember member in cluster.Topology.Members)
         {
             await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddDays(-1));
@@ -110,7 +110,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         using CertificateRenewal renewal = Renewal(hosts, settings);
         RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
         EtcdMember[] members = [.. Topology.Members.Where((_, i) => only is null || i == only)];
-        IReadOnlyList<MemberRenewal> found = await renewal.LookAsync(members, names ?? KubeadmCertificates.LeafNames, within, events, Token);
+        IReadOnlyList<MemberRenewal> found = await renewal.ObserveAsync(members, names ?? KubeadmCertificates.LeafNames, within, events, Token);
         if (found.Count == members.Length)
         {
             hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificate", DateTimeOffset.UtcNow).RunId));
@@ -125,28 +125,28 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         await using ClusterHosts hosts = Connections();
         using CertificateRenewal renewal = Renewal(hosts);
-        return Assert.Single(await renewal.LookAsync([Topology.Members[0]], KubeadmCertificates.LeafNames, null, RunEvents.Silent, Token));
+        return Assert.Single(await renewal.ObserveAsync([Topology.Members[0]], KubeadmCertificates.LeafNames, null, RunEvents.Silent, Token));
     }
 
     /// <summary>Restarts the first member as Restart-EtcdMember does.</summary>
     public async Task RestartAsync()
     {
         await using ClusterHosts hosts = Connections();
-        var governor = new Governor(Topology, hosts, new FakeHealth(), new GovernorSettings(), OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(Topology, hosts, new FakeHealth(), new QuorumGuardSettings(), OperationLog.Silent, TimeProvider.System);
         EtcdMember member = Topology.Members[0];
-        await MemberRestart.RunAsync(governor, await hosts.OpenAsync(member, Token), Topology, member, Token);
+        await MemberRestart.RunAsync(quorumGuard, await hosts.OpenAsync(member, Token), Topology, member, Token);
     }
 
     /// <summary>Looks after the running cluster as the cmdlets do.</summary>
-    public async Task CareAsync(Func<ClusterHosts, ClusterHealth, Governor, RunEvents, Task> care)
+    public async Task CareAsync(Func<ClusterHosts, EtcdClusterClient, QuorumGuard, RunEvents, Task> care)
     {
         Failures.Clear();
         await using ClusterHosts hosts = Connections();
-        await using var health = new ClusterHealth(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
+        await using var health = new EtcdClusterClient(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
         hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Optimize-EtcdDatabase", DateTimeOffset.UtcNow).RunId));
-        var settings = new GovernorSettings { Steady = TimeSpan.FromSeconds(1), Health = TimeSpan.FromSeconds(20) };
-        var governor = new Governor(Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
-        await care(hosts, health, governor, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
+        var settings = new QuorumGuardSettings { Steady = TimeSpan.FromSeconds(1), Health = TimeSpan.FromSeconds(20) };
+        var quorumGuard = new QuorumGuard(Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
+        await care(hosts, health, quorumGuard, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
     }
 
     /// <summary>Changes a value in a member's database while it is stopped, as a bad disk does.</summary>
@@ -175,7 +175,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         DateTimeOffset then = DateTimeOffset.UtcNow.AddDays(-1);
         Directory.Delete(StagingPath, recursive: true);
-        await Folder.Authority.EnsureAsync(Topology with { CaCertificateValidity = TimeSpan.FromHours(1) }, then, Token);
+        await Folder.Ca.EnsureAsync(Topology with { CaCertificateValidity = TimeSpan.FromHours(1) }, then, Token);
         foreach (EtcdMember member in Topology.Members)
         {
             await StageAsync(member, then);
@@ -194,16 +194,16 @@ internal sealed class RunningCluster : IAsyncDisposable
         List<EtcdAuthorityUpdate> rows = [];
         await using ClusterHosts hosts = Connections();
         using CertificateRenewal renewal = Renewal(hosts);
-        await using var health = new ClusterHealth(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
+        await using var health = new EtcdClusterClient(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
         hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificateAuthority", DateTimeOffset.UtcNow).RunId));
-        var governor = new Governor(Topology, hosts, health, new GovernorSettings(), OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(Topology, hosts, health, new QuorumGuardSettings(), OperationLog.Silent, TimeProvider.System);
         RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
-        var rotation = new AuthorityRotation(
-            Topology, StagingPath, hosts, health, governor, renewal, [], new RotationSettings(), events, rows.Add, TimeProvider.System)
+        var rotation = new CaRotator(
+            Topology, StagingPath, hosts, health, quorumGuard, renewal, [], new RotationSettings(), events, rows.Add, TimeProvider.System)
         {
             Record = record ?? (_ => Task.CompletedTask),
         };
-        await rotation.IsOverAsync(Token);
+        await rotation.IsCaExpiredAsync(Token);
         await rotation.RunAsync([EtcdAuthorityPass.Trust, EtcdAuthorityPass.Leaves, EtcdAuthorityPass.Drop], Token);
         return rows;
     }
@@ -224,7 +224,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         {
             string signed = _files["signed.crt"];
             Assert.Equal(0, TestHost.Run(
-                "openssl", "x509", "-req", "-in", Folder.RequestPath(member, name), "-CA", Folder.AuthorityCertificatePath, "-CAkey", _files["ca.key"],
+                "openssl", "x509", "-req", "-in", Folder.RequestPath(member, name), "-CA", Folder.CaCertificatePath, "-CAkey", _files["ca.key"],
                 "-days", "365", "-copy_extensions", "copy", "-out", signed));
             new SignedCertificates(Folder, Topology, signed, DateTimeOffset.UtcNow).Import([member], force: false);
         }
@@ -249,7 +249,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
         Func<IReadOnlyList<EtcdEndpointHealth>, bool> wanted, string? authorityKey = null)
     {
-        using EtcdClientCredentials client = Client(authorityKey ?? File.ReadAllText(Folder.AuthorityKeyPath));
+        using EtcdClientCredentials client = Client(authorityKey ?? File.ReadAllText(Folder.CaKeyPath));
         using var limit = new CancellationTokenSource(HangGuard.Limit);
         IReadOnlyList<EtcdEndpointHealth> rows;
         do
@@ -277,10 +277,10 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     private EtcdClientCredentials Client(string authorityKey)
     {
-        using IssuingAuthority issuer = IssuingAuthority.Read(File.ReadAllText(Folder.AuthorityCertificatePath), Encoding.UTF8.GetBytes(authorityKey));
+        using IssuingCa issuer = IssuingCa.Read(File.ReadAllText(Folder.CaCertificatePath), Encoding.UTF8.GetBytes(authorityKey));
         CertificateProfile profile = KubeadmCertificates.LeafOf(Topology, Topology.Members[0], KubeadmCertificates.HealthcheckClientName);
         using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
-        return new EtcdClientCredentials(File.ReadAllText(Folder.AuthorityCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
+        return new EtcdClientCredentials(File.ReadAllText(Folder.CaCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
     }
 
     private static HealthProbe Probe()

@@ -73,7 +73,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         KubeletTimeout = TimeSpan.FromSeconds(2),
         HealthTimeout = TimeSpan.FromSeconds(1),
-        Governor = new GovernorSettings
+        QuorumGuard = new QuorumGuardSettings
         {
             Health = TimeSpan.FromSeconds(1),
             Steady = TimeSpan.Zero,
@@ -143,20 +143,20 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public PlanRequest Request(EtcdPlanSettings? settings = null) => new(Topology, Chosen ?? Topology.Members, StagingPath, settings ?? new());
 
-    public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IClusterHealth? health = null)
+    public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
     {
         await using ClusterHosts hosts = Connections();
         return (await new ClusterPlanner(hosts, health ?? new FakeHealth(), 4, TimeProvider.System).PlanAsync(Request(settings), Events, TestContext.Current.CancellationToken)).Plan;
     }
 
-    public async Task<EtcdPlan> PlanAsync(EtcdPlanSettings? settings = null, IClusterHealth? health = null)
+    public async Task<EtcdPlan> PlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
     {
         EtcdPlan? plan = await TryPlanAsync(settings, health);
         Assert.Empty(Failures);
         return Assert.IsType<EtcdPlan>(plan);
     }
 
-    public async Task<EtcdRun> RunAsync(EtcdPlan plan, IRunJournal? journal = null, IClusterHealth? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
+    public async Task<EtcdRun> RunAsync(EtcdPlan plan, IRunJournal? journal = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
     {
         await using ClusterHosts hosts = Connections();
         var runner = new PlanRunner(
@@ -164,7 +164,7 @@ internal sealed class TestCluster : IAsyncDisposable
             new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(Topology), OperationLog.Silent),
             journal,
             health ?? new FakeHealth(),
-            Settings with { Governor = Settings.Governor with { MayLoseQuorum = mayLoseQuorum } },
+            Settings with { QuorumGuard = Settings.QuorumGuard with { MayLoseQuorum = mayLoseQuorum } },
             TimeProvider.System);
         return await runner.RunAsync(plan, Events, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
     }

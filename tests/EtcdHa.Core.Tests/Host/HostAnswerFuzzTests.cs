@@ -67,9 +67,9 @@ public sealed class HostAnswerFuzzTests
     {
         string[] names = ["etcd/ca.crt", "etcd/ca.key"];
         Prop.ForAll(Text.ToArbitrary(), text =>
-            TypedOnly(() => HostLook.Read(Answer(text), ["/etc/a"], ["kubelet.service"]))
-            && TypedOnly(() => HostLook.Read(Answer("user|u|g|/h\n" + text), [], []))
-            && TypedOnly(() => HostLook.ReadUnitLine(Answer(text)))
+            TypedOnly(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]))
+            && TypedOnly(() => StatScript.Read(Answer("user|u|g|/h\n" + text), [], []))
+            && TypedOnly(() => StatScript.ReadUnitLine(Answer(text)))
             && TypedOnly(() => MemberFilesInspection.Read(Answer(text), names))
             && TypedOnly(() => DataDirectoryState.Read(Answer(text), Samples.Page()))
             && TypedOnly(() => RuntimeFacts.Read(text))
@@ -85,7 +85,7 @@ public sealed class HostAnswerFuzzTests
     {
         Gen<string> number = Gen.Elements("0", "644", "999", "888", "18446744073709551615", "9223372036854775807", "99999999999", "", "-1", "x");
         Prop.ForAll(number.ToArbitrary(), number.ToArbitrary(), number.ToArbitrary(), (a, b, c) =>
-            TypedOnly(() => HostLook.Read(
+            TypedOnly(() => StatScript.Read(
                 Answer($"user|u|g|/h\npath|file|root:root|{a}|{b}|x\nunit|loaded|active|running|enabled|{c}|\x1fkubelet\x1f"), ["/etc/a"], ["kubelet.service"]))
             && TypedOnly(() => RunJournalReader.ReadAll(Answer($"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\njournal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")))).Check(Seeded);
     }
@@ -118,7 +118,7 @@ public sealed class HostAnswerFuzzTests
                 });
                 RemoteOutput read = await new RemoteShell(transport, "infra0").RunAsync(new RemoteScript("look", "true"), TestContext.Current.CancellationToken);
                 Assert.Equal((3, "said"), (read.ExitCode, read.ErrorText));
-                Assert.Equal("u", HostLook.Read(read.Answer, [], []).User);
+                Assert.Equal("u", StatScript.Read(read.Answer, [], []).User);
             }
         }
     }
@@ -148,7 +148,7 @@ public sealed class HostAnswerFuzzTests
             isCut = cut;
             for (position = 0; position < length; position++)
             {
-                bool isRead = TypedOnly(() => HostLook.Read(
+                bool isRead = TypedOnly(() => StatScript.Read(
                     shell.RunAsync(new RemoteScript("look", "true"), CancellationToken.None).GetAwaiter().GetResult().Answer, ["/etc/a"], []));
                 Assert.True(isRead);
             }

@@ -12,12 +12,12 @@ public sealed class KnownAnswerTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         Write(host, "old");
-        HostAnswer known = await host.Session.AskAsync([Text("a"), Text("b")], default);
+        HostAnswer known = await host.Session.QueryAsync([Text("a"), Text("b")], default);
         Write(host, "new");
 
-        HostAnswer same = await host.Session.AskAsync([Text("b")], default, known: known);
+        HostAnswer same = await host.Session.QueryAsync([Text("b")], default, known: known);
         Assert.Single(host.Traffic);
-        HostAnswer more = await host.Session.AskAsync([Text("a"), Text("c")], default, known: known);
+        HostAnswer more = await host.Session.QueryAsync([Text("a"), Text("c")], default, known: known);
 
         Assert.Equal(["old b"], same.Values("text"));
         Assert.Equal(["new c", "old a"], more.Values("text").Order());
@@ -32,10 +32,10 @@ public sealed class KnownAnswerTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         Write(host, "old");
-        HostAnswer known = await host.Session.AskAsync([new(script), Text("a")], default, mayFail);
+        HostAnswer known = await host.Session.QueryAsync([new(script), Text("a")], default, mayFail);
         Write(host, "new");
 
-        Assert.Equal(["new a"], (await host.Session.AskAsync([Text("a")], default, known: known)).Values("text"));
+        Assert.Equal(["new a"], (await host.Session.QueryAsync([Text("a")], default, known: known)).Values("text"));
     }
 
     private static void Write(TestHost host, string age)

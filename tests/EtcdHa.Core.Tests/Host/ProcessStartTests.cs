@@ -20,10 +20,10 @@ public sealed class ProcessStartTests
             File.SetLastWriteTimeUtc(host[Authority], DateTime.UtcNow.AddHours(hours));
             Assert.Equal(
                 isTooOld,
-                await host.Session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, Authority), TestContext.Current.CancellationToken));
+                await host.Session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, Authority), TestContext.Current.CancellationToken));
         }
 
-        Assert.True(await host.Session.AskAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+        Assert.True(await host.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ProcessStartTests
         File.CreateSymbolicLink(program, "/usr/bin/dash");
         using HostProcess server = one.Start(program, "-c", "read -r line; :");
 
-        Assert.True(await one.Session.AskAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
-        Assert.False(await other.Session.AskAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+        Assert.True(await one.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+        Assert.False(await other.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
     }
 }

@@ -19,8 +19,8 @@ public sealed partial class ShellTextTests
 
     public static TheoryData<string, string> Scripts() => new()
     {
-        { "paths", HostLook.Script([Hostile, "~/" + Hostile], []) },
-        { "units", HostLook.Script([], [Hostile]) },
+        { "paths", StatScript.Script([Hostile, "~/" + Hostile], []) },
+        { "units", StatScript.Script([], [Hostile]) },
         { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>()).Script },
         { "restart", UnitRestart.Script(Hostile, isEnabled: false, isProvenLater: false) },
         { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nproof|{Hostile}")) },

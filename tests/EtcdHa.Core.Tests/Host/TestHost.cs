@@ -105,7 +105,7 @@ internal sealed class TestHost : IAsyncDisposable
         new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken, OperationLog.Silent, DropPolicy.Never);
 
     /// <summary>A topology's first member on this host.</summary>
-    public static MemberSite Site(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
+    public static MemberTarget Site(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
 
     /// <summary>Where a path of the host really lies.</summary>
     public string this[string path] => path.StartsWith("/etc/", StringComparison.Ordinal) || path.StartsWith("/run/", StringComparison.Ordinal) ? Root + path

@@ -23,7 +23,7 @@ public sealed class AuthorityTests : IDisposable
 
         Assert.Equal(EtcdChange.Created, authority.Status);
         Assert.True(authority.HasKey);
-        Assert.Equal(_staging.AuthorityKeyPath, authority.KeyPath);
+        Assert.Equal(_staging.CaKeyPath, authority.KeyPath);
         Assert.Equal(("etcd/ca", "CN=etcd-ca", EtcdKeyAlgorithm.EcdsaP256), (authority.Name, authority.Subject, authority.KeyAlgorithm));
         Assert.Equal(["etcd-ca"], authority.SubjectAlternativeName);
         Assert.Equal(_staging.Path, authority.StagingPath);
@@ -36,14 +36,14 @@ public sealed class AuthorityTests : IDisposable
     public async Task A_second_run_keeps_every_byte()
     {
         EtcdCertificateAuthority first = await Ensure();
-        byte[] certificate = File.ReadAllBytes(_staging.AuthorityCertificatePath);
-        byte[] key = File.ReadAllBytes(_staging.AuthorityKeyPath);
+        byte[] certificate = File.ReadAllBytes(_staging.CaCertificatePath);
+        byte[] key = File.ReadAllBytes(_staging.CaKeyPath);
         EtcdCertificateAuthority second = await Ensure();
 
         Assert.Equal(first with { Status = EtcdChange.Unchanged, SubjectAlternativeName = second.SubjectAlternativeName }, second);
-        Assert.Equal(certificate, File.ReadAllBytes(_staging.AuthorityCertificatePath));
-        Assert.Equal(key, File.ReadAllBytes(_staging.AuthorityKeyPath));
-        Assert.Equal(second.Sha256, _staging.Authority.Read(Make.Now).Sha256);
+        Assert.Equal(certificate, File.ReadAllBytes(_staging.CaCertificatePath));
+        Assert.Equal(key, File.ReadAllBytes(_staging.CaKeyPath));
+        Assert.Equal(second.Sha256, _staging.Ca.Read(Make.Now).Sha256);
     }
 
     // Case 5.
@@ -51,12 +51,12 @@ public sealed class AuthorityTests : IDisposable
     public async Task Fault15_A_CA_without_its_key_is_an_external_CA()
     {
         await Ensure();
-        File.Delete(_staging.AuthorityKeyPath);
+        File.Delete(_staging.CaKeyPath);
         EtcdCertificateAuthority authority = await Ensure();
 
         Assert.False(authority.HasKey);
         Assert.Equal(EtcdChange.Unchanged, authority.Status);
-        Assert.False(File.Exists(_staging.AuthorityKeyPath));
+        Assert.False(File.Exists(_staging.CaKeyPath));
     }
 
     // Case 7.
@@ -64,17 +64,17 @@ public sealed class AuthorityTests : IDisposable
     public async Task A_key_without_its_CA_is_never_replaced()
     {
         await Ensure();
-        byte[] key = File.ReadAllBytes(_staging.AuthorityKeyPath);
-        File.Delete(_staging.AuthorityCertificatePath);
+        byte[] key = File.ReadAllBytes(_staging.CaKeyPath);
+        File.Delete(_staging.CaCertificatePath);
 
         await AssertWrong("CertificateAuthorityKeyAlone", Ensure);
-        Assert.Equal(key, File.ReadAllBytes(_staging.AuthorityKeyPath));
+        Assert.Equal(key, File.ReadAllBytes(_staging.CaKeyPath));
     }
 
     // Case 11.
     [Fact]
     public void Reading_a_CA_that_is_not_there_says_so()
-        => Assert.Equal("CertificateAuthorityMissing", Assert.Throws<EtcdCertificateException>(() => _staging.Authority.Read(Make.Now)).ErrorId);
+        => Assert.Equal("CertificateAuthorityMissing", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Read(Make.Now)).ErrorId);
 
     // Case 12: kubeadm reuses it without a word.
     [Fact]
@@ -82,11 +82,11 @@ public sealed class AuthorityTests : IDisposable
     {
         await Ensure();
         await _staging.Certificates(_topology, _topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default);
-        File.Copy(_staging.CertificatePath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.AuthorityCertificatePath, overwrite: true);
-        File.Copy(_staging.KeyPath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.AuthorityKeyPath, overwrite: true);
+        File.Copy(_staging.CertificatePath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaCertificatePath, overwrite: true);
+        File.Copy(_staging.KeyPath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaKeyPath, overwrite: true);
 
         EtcdCertificateException error = await AssertWrong("CertificateNotCA", Ensure);
-        Assert.Equal($"{_staging.AuthorityCertificatePath} cannot be the etcd certificate authority: it is not a certificate authority.", error.Message);
+        Assert.Equal($"{_staging.CaCertificatePath} cannot be the etcd certificate authority: it is not a certificate authority.", error.Message);
     }
 
     // A new CA is a decision: what is there stays until it is taken away, and then everything is made anew.
@@ -105,8 +105,8 @@ public sealed class AuthorityTests : IDisposable
             await AssertWrong("CertificateExpired", () => _staging.Certificates(_topology, member, later).EnsureAsync(CertificateReplacement.Wrong, default));
         }
 
-        File.Delete(_staging.AuthorityCertificatePath);
-        File.Delete(_staging.AuthorityKeyPath);
+        File.Delete(_staging.CaCertificatePath);
+        File.Delete(_staging.CaKeyPath);
         Assert.Equal(EtcdChange.Created, (await Ensure(later)).Status);
         EtcdCertificateSet anew = await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Wrong, default);
         Assert.All(anew.Certificates, c => Assert.Equal(EtcdChange.Updated, c.Status));
@@ -119,21 +119,21 @@ public sealed class AuthorityTests : IDisposable
         await AssertWrong("CertificateNotYetValid", () => Ensure(Make.Now.AddDays(-1)));
 
         using PemWithKey other = Make.Authority();
-        File.WriteAllBytes(_staging.AuthorityKeyPath, other.KeyPem.ToArray());
+        File.WriteAllBytes(_staging.CaKeyPath, other.KeyPem.ToArray());
         await AssertWrong("CertificateKeyMismatch", Ensure);
-        File.WriteAllText(_staging.AuthorityKeyPath, Foreign.Ed25519Key);
+        File.WriteAllText(_staging.CaKeyPath, Foreign.Ed25519Key);
         await AssertWrong("CertificateKeyUnreadable", Ensure);
-        File.WriteAllText(_staging.AuthorityCertificatePath, "garbage");
+        File.WriteAllText(_staging.CaCertificatePath, "garbage");
         await AssertWrong("CertificateUnreadable", Ensure);
-        File.Delete(_staging.AuthorityKeyPath);
-        File.WriteAllText(_staging.AuthorityCertificatePath, Foreign.Ed25519Authority);
+        File.Delete(_staging.CaKeyPath);
+        File.WriteAllText(_staging.CaCertificatePath, Foreign.Ed25519Authority);
         await AssertWrong("KeyAlgorithmUnsupported", () => Ensure(Make.Now.AddDays(1)));
     }
 
     [Fact]
     public async Task Cancelled_before_the_key_nothing_is_written()
     {
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _staging.Authority.EnsureAsync(_topology, Make.Now, new CancellationToken(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _staging.Ca.EnsureAsync(_topology, Make.Now, new CancellationToken(canceled: true)));
         Assert.False(Directory.Exists(_staging.Path));
     }
 
@@ -145,7 +145,7 @@ public sealed class AuthorityTests : IDisposable
 
         Assert.Equal(1, runs.Count(r => r.IsCompletedSuccessfully && r.Result.Status == EtcdChange.Created));
         Assert.All(runs.Where(r => r.IsFaulted), r => Assert.IsAssignableFrom<EtcdHaException>(r.Exception!.InnerException));
-        Assert.True(_staging.Authority.Read(Make.Now).HasKey);
+        Assert.True(_staging.Ca.Read(Make.Now).HasKey);
         // The certificate, the key and .gitignore.
         Assert.Equal(3, Directory.GetFiles(_staging.Path, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }).Length);
     }
@@ -161,8 +161,8 @@ public sealed class AuthorityTests : IDisposable
         EtcdCertificateAuthority imported = Import(bundle, key.ExportPkcs8PrivateKeyPem());
 
         Assert.Equal(EtcdChange.Created, imported.Status);
-        Assert.Equal(source.Pem, File.ReadAllText(_staging.AuthorityCertificatePath));
-        Assert.Equal(Make.KeyText(source), File.ReadAllText(_staging.AuthorityKeyPath));
+        Assert.Equal(source.Pem, File.ReadAllText(_staging.CaCertificatePath));
+        Assert.Equal(Make.KeyText(source), File.ReadAllText(_staging.CaKeyPath));
         Assert.Equal(EtcdChange.Unchanged, Import(bundle, key.ExportPkcs8PrivateKeyPem()).Status);
     }
 
@@ -171,7 +171,7 @@ public sealed class AuthorityTests : IDisposable
     {
         using PemWithKey source = Make.Authority();
         Assert.True(Import("\uFEFF" + source.Pem, "\uFEFF" + Make.KeyText(source)).HasKey);
-        Assert.Equal(source.Pem, File.ReadAllText(_staging.AuthorityCertificatePath));
+        Assert.Equal(source.Pem, File.ReadAllText(_staging.CaCertificatePath));
     }
 
     [Fact]
@@ -181,8 +181,8 @@ public sealed class AuthorityTests : IDisposable
         using PemWithKey old = Make.Authority();
         Import(next.Pem + old.Pem, Make.KeyText(next));
 
-        Assert.Equal(next.Pem + old.Pem, File.ReadAllText(_staging.AuthorityCertificatePath));
-        Assert.True(_staging.Authority.Read(Make.Now).HasKey);
+        Assert.Equal(next.Pem + old.Pem, File.ReadAllText(_staging.CaCertificatePath));
+        Assert.True(_staging.Ca.Read(Make.Now).HasKey);
     }
 
     [Fact]
@@ -205,12 +205,12 @@ public sealed class AuthorityTests : IDisposable
         Import(first.Pem, Make.KeyText(first));
 
         Assert.Equal("CertificateAuthorityExists", Assert.Throws<EtcdCertificateException>(() => Import(second.Pem, Make.KeyText(second))).ErrorId);
-        Assert.Equal(first.Pem, File.ReadAllText(_staging.AuthorityCertificatePath));
+        Assert.Equal(first.Pem, File.ReadAllText(_staging.CaCertificatePath));
         Assert.Equal(EtcdChange.Updated, Import(second.Pem, Make.KeyText(second), force: true).Status);
-        Assert.Equal(Make.KeyText(second), File.ReadAllText(_staging.AuthorityKeyPath));
+        Assert.Equal(Make.KeyText(second), File.ReadAllText(_staging.CaKeyPath));
         Assert.False(Import(first.Pem, null, force: true).HasKey);
-        Assert.False(File.Exists(_staging.AuthorityKeyPath));
-        Assert.False(_staging.Authority.Read(Make.Now).HasKey);
+        Assert.False(File.Exists(_staging.CaKeyPath));
+        Assert.False(_staging.Ca.Read(Make.Now).HasKey);
     }
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class AuthorityTests : IDisposable
         using PemWithKey source = Make.Authority();
         using PemWithKey stranger = Make.Authority();
         Import(source.Pem, Make.KeyText(source));
-        File.Delete(_staging.AuthorityCertificatePath);
+        File.Delete(_staging.CaCertificatePath);
 
         Assert.Equal("CertificateAuthorityExists", Assert.Throws<EtcdCertificateException>(() => Import(stranger.Pem, Make.KeyText(stranger))).ErrorId);
         EtcdCertificateAuthority whole = Import(source.Pem, null);
@@ -239,7 +239,7 @@ public sealed class AuthorityTests : IDisposable
         Assert.Equal("CertificateNotYetValid", ImportError(source.Pem, null, Make.Now.AddYears(-1)));
         Assert.Equal("CertificateUnreadable", ImportError("", null, Make.Now));
         Assert.Equal("KeyAlgorithmUnsupported", ImportError(Foreign.Ed25519Authority, null, Make.Now.AddDays(1)));
-        Assert.Equal("CertificateFileUnreadable", Assert.Throws<EtcdCertificateException>(() => _staging.Authority.Import(_temporary["none.crt"], null, Make.Now, false)).ErrorId);
+        Assert.Equal("CertificateFileUnreadable", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Import(_temporary["none.crt"], null, Make.Now, false)).ErrorId);
         Assert.False(Directory.Exists(_staging.Path));
     }
 
@@ -253,7 +253,7 @@ public sealed class AuthorityTests : IDisposable
 
     private Task<EtcdCertificateAuthority> Ensure() => Ensure(Make.Now);
 
-    private Task<EtcdCertificateAuthority> Ensure(DateTimeOffset now) => _staging.Authority.EnsureAsync(_topology, now, default);
+    private Task<EtcdCertificateAuthority> Ensure(DateTimeOffset now) => _staging.Ca.EnsureAsync(_topology, now, default);
 
     private string ImportError(string certificate, string? key, DateTimeOffset now)
         => Assert.Throws<EtcdCertificateException>(() => Import(certificate, key, now: now)).ErrorId;
@@ -262,6 +262,6 @@ public sealed class AuthorityTests : IDisposable
     {
         File.WriteAllText(_temporary["my-ca.crt"], certificate);
         File.WriteAllText(_temporary["my-ca.key"], key);
-        return _staging.Authority.Import(_temporary["my-ca.crt"], key is null ? null : _temporary["my-ca.key"], now ?? Make.Now, force);
+        return _staging.Ca.Import(_temporary["my-ca.crt"], key is null ? null : _temporary["my-ca.key"], now ?? Make.Now, force);
     }
 }

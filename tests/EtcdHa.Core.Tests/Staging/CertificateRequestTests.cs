@@ -132,7 +132,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal(KubeadmCertificates.LeafNames, set.Certificates.Select(c => c.Name));
         Assert.Equal(EtcdChange.Created, set.Status);
         Assert.All(set.Certificates, c => Assert.True(File.Exists(c.KeyPath)));
-        Assert.False(File.Exists(_staging.AuthorityKeyPath));
+        Assert.False(File.Exists(_staging.CaKeyPath));
 
         // Again: nothing changes, and New-EtcdCertificateSet's own work finds everything right.
         Assert.All(signed.SelectMany(f => new SignedCertificates(_staging, topology, f, Now).Import([Infra0], force: false)), c => Assert.Equal(EtcdChange.Unchanged, c.Status));
@@ -154,7 +154,7 @@ public sealed class CertificateRequestTests : IDisposable
         await StageForeignAuthority();
         string[] signed = [.. await Task.WhenAll(requests.Select(r => Sign(r)))];
         string bundle = _temporary["bundle.pem"];
-        File.WriteAllText(bundle, "noise\n" + string.Concat(signed.Reverse().Append(_staging.AuthorityCertificatePath).Select(File.ReadAllText)));
+        File.WriteAllText(bundle, "noise\n" + string.Concat(signed.Reverse().Append(_staging.CaCertificatePath).Select(File.ReadAllText)));
 
         Assert.Empty(new SignedCertificates(_staging, _topology, bundle, Now).Import([_topology.Members[1]], force: false));
         Assert.Equal(KubeadmCertificates.LeafNames, new SignedCertificates(_staging, _topology, bundle, Now).Import([Infra0], force: false).Select(c => c.Name).Reverse());
@@ -175,7 +175,7 @@ public sealed class CertificateRequestTests : IDisposable
 
         Assert.Equal("CertificateFileEmpty", Refused(_temporary["der.crt"]).ErrorId);
         Assert.Equal("CertificateFileUnreadable", Refused(_temporary["absent.crt"]).ErrorId);
-        Assert.Equal("CertificateNotRequested", Refused(_staging.AuthorityCertificatePath).ErrorId);
+        Assert.Equal("CertificateNotRequested", Refused(_staging.CaCertificatePath).ErrorId);
         EtcdCertificateException error = Refused(bare);
         Assert.Equal(("CertificateRefused", (object)bare), (error.ErrorId, error.Subject));
         Assert.Contains("the certificate etcd/server of infra0: SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1", error.Message, StringComparison.Ordinal);
@@ -231,10 +231,10 @@ public sealed class CertificateRequestTests : IDisposable
     [Fact]
     public async Task Fault15_A_CA_key_that_is_missing_without_any_request_is_missed()
     {
-        await _staging.Authority.EnsureAsync(_topology, Now, default);
+        await _staging.Ca.EnsureAsync(_topology, Now, default);
         await _staging.Certificates(_topology, Infra0, Now).EnsureAsync(CertificateReplacement.None, default);
         _staging.WriteKubeadmConfig(Infra0, "config");
-        File.Delete(_staging.AuthorityKeyPath);
+        File.Delete(_staging.CaKeyPath);
 
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_staging.Path, Infra0, includeCaKey: true));
         Assert.Equal("StagingCaKeyMissing", error.ErrorId);
@@ -263,7 +263,7 @@ public sealed class CertificateRequestTests : IDisposable
         await OpenSsl.RunAsync(
             "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", _temporary["ca.key"], "-out", _temporary["ca.crt"], "-days", "365", "-subj", "/O=Example/CN=Example etcd CA",
             "-addext", "keyUsage=critical,keyCertSign,cRLSign");
-        Assert.False(_staging.Authority.Import(_temporary["ca.crt"], null, DateTimeOffset.UtcNow, force: true).HasKey);
+        Assert.False(_staging.Ca.Import(_temporary["ca.crt"], null, DateTimeOffset.UtcNow, force: true).HasKey);
     }
 
     private async Task<string> Sign(EtcdCertificateRequest request, bool copyExtensions = true)

@@ -20,7 +20,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
     private string ServerKey => _staging.KeyPath(Infra0, KubeadmCertificates.ServerName);
 
-    public async ValueTask InitializeAsync() => await _staging.Authority.EnsureAsync(_topology, Make.Now, default);
+    public async ValueTask InitializeAsync() => await _staging.Ca.EnsureAsync(_topology, Make.Now, default);
 
     public ValueTask DisposeAsync()
     {
@@ -41,7 +41,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         Assert.Equal((ServerCertificate, ServerKey, "CN=infra0"), (server.Path, server.KeyPath, server.Subject));
         Assert.Equal(["infra0", "localhost", "10.0.0.6", "127.0.0.1", "::1"], server.SubjectAlternativeName);
         Assert.Equal(new DateTimeOffset(2027, 11, 23, 5, 19, 51, TimeSpan.Zero), set.NotAfter);
-        Assert.Equal(File.ReadAllText(_staging.AuthorityCertificatePath), File.ReadAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.AuthorityName)));
+        Assert.Equal(File.ReadAllText(_staging.CaCertificatePath), File.ReadAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.CaName)));
     }
 
     // Case 1.
@@ -144,7 +144,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     public async Task Without_the_CAs_key_a_right_set_stays()
     {
         await Ensure();
-        File.Delete(_staging.AuthorityKeyPath);
+        File.Delete(_staging.CaKeyPath);
         Assert.Equal(EtcdChange.Unchanged, (await Ensure()).Status);
     }
 
@@ -152,7 +152,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     [Fact]
     public async Task Without_the_CAs_key_nothing_is_made()
     {
-        File.Delete(_staging.AuthorityKeyPath);
+        File.Delete(_staging.CaKeyPath);
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure());
 
         Assert.Equal("CertificateAuthorityKeyMissing", error.ErrorId);
@@ -176,7 +176,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         using PemWithKey other = Make.Authority();
         File.WriteAllText(_temporary["other.crt"], other.Pem);
         File.WriteAllText(_temporary["other.key"], Make.KeyText(other));
-        _staging.Authority.Import(_temporary["other.crt"], _temporary["other.key"], Make.Now, force: true);
+        _staging.Ca.Import(_temporary["other.crt"], _temporary["other.key"], Make.Now, force: true);
 
         IReadOnlyList<string> findings = await Findings();
         Assert.Equal("etcd/ca.crt: it is not the staging folder's CA", findings[0]);

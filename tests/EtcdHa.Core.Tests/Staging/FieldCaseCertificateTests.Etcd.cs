@@ -122,9 +122,9 @@ public sealed partial class FieldCaseCertificateTests
 
         Exception? refusal = Record.Exception(() =>
         {
-            _staging.Authority.Import(authority, null, Now, force: false);
+            _staging.Ca.Import(authority, null, Now, force: false);
             Assert.Single(new SignedCertificates(_staging, topology, leaf, Now).Import([member], force: false));
-            (authority, leaf) = (_staging.AuthorityCertificatePath, _staging.HostFilePath(member, Server + ".crt"));
+            (authority, leaf) = (_staging.CaCertificatePath, _staging.HostFilePath(member, Server + ".crt"));
         });
         string key = _staging.HostFilePath(member, Server + ".key");
         string said = await GoHandshake.VerdictAsync(_address, authority, leaf, key, _temporary["etcd"]);

@@ -66,7 +66,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
 
         Import(ca);
 
-        Assert.Equal(own + other, await File.ReadAllTextAsync(_staging.AuthorityCertificatePath, TestContext.Current.CancellationToken));
+        Assert.Equal(own + other, await File.ReadAllTextAsync(_staging.CaCertificatePath, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -210,7 +210,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
         await OpenSsl.RunAsync([.. made.Select(word => word.Replace("{0}", ca, StringComparison.Ordinal)), "-out", _temporary["binary"]]);
 
         EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(
-            () => _staging.Authority.Import(_temporary["binary"], null, Now, force: false));
+            () => _staging.Ca.Import(_temporary["binary"], null, Now, force: false));
 
         Assert.Equal("CertificateFileBinary", error.ErrorId);
         Assert.Contains(form, error.Message, StringComparison.Ordinal);
@@ -236,7 +236,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
         Assert.Equal("CertificateFileBinary", Assert.Throws<EtcdCertificateException>(() => Import(ca)).ErrorId);
     }
 
-    private EtcdCertificateAuthority Import(string ca) => _staging.Authority.Import(ca + ".crt", ca + ".key", Now, force: false);
+    private EtcdCertificateAuthority Import(string ca) => _staging.Ca.Import(ca + ".crt", ca + ".key", Now, force: false);
 
     /// <returns>The path of its files, without extension.</returns>
     private async Task<string> AuthorityAsync(string? extension = null, string? curve = "prime256v1")
@@ -256,7 +256,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
 
     private async Task<Action> SignedAsync(string ca, string name, List<string> warnings, params string[] options)
     {
-        _staging.Authority.Import(ca + ".crt", null, Now, force: false);
+        _staging.Ca.Import(ca + ".crt", null, Now, force: false);
         EtcdMember member = _topology.Members[0];
         IReadOnlyList<EtcdCertificateRequest> requests =
             await _staging.Requests(_topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);

@@ -20,19 +20,19 @@ public sealed class OpenSslTests : IDisposable
         StagingFolder staging = new(_temporary["staging"]);
         EtcdTopology topology = Make.Topology(algorithm);
         EtcdMember member = topology.Members[0];
-        await staging.Authority.EnsureAsync(topology, DateTimeOffset.UtcNow, default);
+        await staging.Ca.EnsureAsync(topology, DateTimeOffset.UtcNow, default);
         EtcdCertificateSet set = await staging.Certificates(topology, member, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.None, default);
 
         foreach (EtcdCertificate certificate in set.Certificates)
         {
             bool isClient = !certificate.SubjectAlternativeName.Any();
-            Assert.Equal($"{certificate.Path}: OK", await OpenSsl.RunAsync("verify", "-x509_strict", "-purpose", isClient ? "sslclient" : "sslserver", "-CAfile", staging.AuthorityCertificatePath, certificate.Path));
+            Assert.Equal($"{certificate.Path}: OK", await OpenSsl.RunAsync("verify", "-x509_strict", "-purpose", isClient ? "sslclient" : "sslserver", "-CAfile", staging.CaCertificatePath, certificate.Path));
             Assert.Equal(await OpenSsl.RunAsync("x509", "-in", certificate.Path, "-noout", "-pubkey"), await OpenSsl.RunAsync("pkey", "-in", certificate.KeyPath!, "-pubout"));
             await AssertShownAlike($"{golden}/pki/{certificate.Name}.crt", certificate.Path);
         }
 
-        await AssertShownAlike($"{golden}/pki/etcd/ca.crt", staging.AuthorityCertificatePath);
-        Assert.Equal(await OpenSsl.RunAsync("x509", "-in", staging.AuthorityCertificatePath, "-noout", "-pubkey"), await OpenSsl.RunAsync("pkey", "-in", staging.AuthorityKeyPath, "-pubout"));
+        await AssertShownAlike($"{golden}/pki/etcd/ca.crt", staging.CaCertificatePath);
+        Assert.Equal(await OpenSsl.RunAsync("x509", "-in", staging.CaCertificatePath, "-noout", "-pubkey"), await OpenSsl.RunAsync("pkey", "-in", staging.CaKeyPath, "-pubout"));
     }
 
     private static async Task AssertShownAlike(string golden, string ours)

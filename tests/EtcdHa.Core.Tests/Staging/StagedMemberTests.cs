@@ -67,7 +67,7 @@ public sealed class StagedMemberTests : IDisposable
         Assert.Equal(["apiserver-etcd-client.key", "etcd/healthcheck-client.key", "etcd/server.key"], expected.Keys.Keys.Order(StringComparer.Ordinal));
         Assert.True(CertificateChecks.IsKeyOf(File.ReadAllText(_folder["infra0/pki/etcd/server.crt"]), expected.Keys["etcd/server.key"].Key));
         Assert.Equal("config"u8.ToArray(), expected.KubeadmConfig!.Value.ToArray());
-        Assert.Equal((true, true, 0), (nothing.KubeadmConfig is null, nothing.AuthoritySha256 is null, nothing.Keys.Count));
+        Assert.Equal((true, true, 0), (nothing.KubeadmConfig is null, nothing.CaSha256 is null, nothing.Keys.Count));
     }
 
     [Integration]
@@ -90,7 +90,7 @@ public sealed class StagedMemberTests : IDisposable
     private async Task StageAsync()
     {
         var folder = new StagingFolder(_folder.Path);
-        await folder.Authority.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
+        await folder.Ca.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         await folder.Certificates(_topology, Member, Make.Now).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
         folder.WriteKubeadmConfig(Member, "config");
     }

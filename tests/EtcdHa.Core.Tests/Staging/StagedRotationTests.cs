@@ -24,14 +24,14 @@ public sealed class StagedRotationTests : IDisposable
     public async Task Each_pass_says_who_signs_and_who_is_trusted_and_at_the_end_the_old_key_is_nowhere()
     {
         await BuildAsync();
-        string oldPem = File.ReadAllText(_staging.AuthorityCertificatePath);
-        string oldKey = File.ReadAllText(_staging.AuthorityKeyPath);
+        string oldPem = File.ReadAllText(_staging.CaCertificatePath);
+        string oldKey = File.ReadAllText(_staging.CaKeyPath);
         Assert.Null(_rotation.Begun);
 
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         Assert.Equal(EtcdAuthorityPass.Trust, _rotation.Begun);
-        Assert.Equal(oldPem, File.ReadAllText(_staging.AuthorityCertificatePath));
-        string newPem = _rotation.ComingPem;
+        Assert.Equal(oldPem, File.ReadAllText(_staging.CaCertificatePath));
+        string newPem = _rotation.TargetPem;
 
         foreach ((EtcdAuthorityPass pass, string trusted) in new[]
         {
@@ -40,12 +40,12 @@ public sealed class StagedRotationTests : IDisposable
         {
             _rotation.Enter(pass, _topology);
             Assert.Equal(pass, _rotation.Begun);
-            Assert.Equal(trusted, File.ReadAllText(_staging.AuthorityCertificatePath));
-            Assert.All(_topology.Members, m => Assert.Equal(trusted, File.ReadAllText(_staging.CertificatePath(m, KubeadmCertificates.AuthorityName))));
-            Assert.Equal(pass == EtcdAuthorityPass.Trust, File.ReadAllText(_staging.AuthorityKeyPath) == oldKey);
+            Assert.Equal(trusted, File.ReadAllText(_staging.CaCertificatePath));
+            Assert.All(_topology.Members, m => Assert.Equal(trusted, File.ReadAllText(_staging.CertificatePath(m, KubeadmCertificates.CaName))));
+            Assert.Equal(pass == EtcdAuthorityPass.Trust, File.ReadAllText(_staging.CaKeyPath) == oldKey);
 
             // Whoever looks at the folder meanwhile finds a CA with its key, and members' certificates that one of those trusted signed.
-            Assert.True(_staging.Authority.Read(Make.Now).HasKey);
+            Assert.True(_staging.Ca.Read(Make.Now).HasKey);
             if (pass != EtcdAuthorityPass.Drop)
             {
                 Assert.All(_topology.Members, m => Assert.Empty(_staging.Certificates(_topology, m, Make.Now).Missing()));
@@ -62,10 +62,10 @@ public sealed class StagedRotationTests : IDisposable
     public async Task Taken_back_it_is_the_same_with_the_two_CAs_in_each_others_place()
     {
         await BuildAsync();
-        string oldPem = File.ReadAllText(_staging.AuthorityCertificatePath);
-        string oldKey = File.ReadAllText(_staging.AuthorityKeyPath);
+        string oldPem = File.ReadAllText(_staging.CaCertificatePath);
+        string oldKey = File.ReadAllText(_staging.CaKeyPath);
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        var back = new StagedRotation(_staging, isBack: true);
+        var back = new StagedRotation(_staging, isRollback: true);
         foreach ((EtcdAuthorityPass forward, EtcdAuthorityPass begun) in new[]
         {
             (EtcdAuthorityPass.Trust, EtcdAuthorityPass.Leaves), (EtcdAuthorityPass.Leaves, EtcdAuthorityPass.Trust), (EtcdAuthorityPass.Drop, EtcdAuthorityPass.Trust),
@@ -79,17 +79,17 @@ public sealed class StagedRotationTests : IDisposable
         Assert.Equal((EtcdAuthorityPass.Drop, EtcdAuthorityPass.Trust), (back.Begun, _rotation.Begun));
         back.Forget();
         Assert.Null(_rotation.Begun);
-        Assert.Equal((oldPem, oldKey), (File.ReadAllText(_staging.AuthorityCertificatePath), File.ReadAllText(_staging.AuthorityKeyPath)));
+        Assert.Equal((oldPem, oldKey), (File.ReadAllText(_staging.CaCertificatePath), File.ReadAllText(_staging.CaKeyPath)));
     }
 
     [Fact]
     public async Task The_new_CA_has_the_old_ones_name_another_serial_number_and_a_key_ID_also_where_kubeadm_wrote_none()
     {
         EtcdTopology old = _topology with { KubernetesVersion = "v1.17.17" };
-        await _staging.Authority.EnsureAsync(old, Make.Now, TestContext.Current.CancellationToken);
+        await _staging.Ca.EnsureAsync(old, Make.Now, TestContext.Current.CancellationToken);
         await _rotation.BeginAsync(old, Make.Now, TestContext.Current.CancellationToken);
-        CertificateDocument before = CertificateDocument.TryRead(_rotation.LeavingPem, out _)!;
-        CertificateDocument after = CertificateDocument.TryRead(_rotation.ComingPem, out _)!;
+        CertificateDocument before = CertificateDocument.TryRead(_rotation.OutgoingPem, out _)!;
+        CertificateDocument after = CertificateDocument.TryRead(_rotation.TargetPem, out _)!;
         Assert.Equal(before.Subject, after.Subject);
         Assert.NotEqual(before.SerialNumber, after.SerialNumber);
         Assert.NotNull(after.SubjectKeyIdentifier);
@@ -118,14 +118,14 @@ public sealed class StagedRotationTests : IDisposable
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         _rotation.Enter(EtcdAuthorityPass.Trust, _topology);
-        string key = File.ReadAllText(_staging.AuthorityPath("etcd/new-ca", ".key"));
+        string key = File.ReadAllText(_staging.CaPath("etcd/new-ca", ".key"));
         _staging.RemoveKeys(keepCaKey: false);
         Assert.Equal("CertificateAuthorityKeyMissing", Assert.Throws<EtcdCertificateException>(() => _rotation.RequireKey(_topology)).ErrorId);
 
-        File.WriteAllText(_staging.AuthorityKeyPath, key);
+        File.WriteAllText(_staging.CaKeyPath, key);
         _rotation.RequireKey(_topology);
         _rotation.Enter(EtcdAuthorityPass.Leaves, _topology);
-        Assert.Equal(key, File.ReadAllText(_staging.AuthorityKeyPath));
+        Assert.Equal(key, File.ReadAllText(_staging.CaKeyPath));
     }
 
     // Whoever is killed between two of them leaves the first ones deleted.
@@ -139,26 +139,26 @@ public sealed class StagedRotationTests : IDisposable
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         _rotation.Enter(EtcdAuthorityPass.Drop, _topology);
         Assert.False(_rotation.HasEnded);
-        string own = File.ReadAllText(_staging.AuthorityKeyPath);
+        string own = File.ReadAllText(_staging.CaKeyPath);
         Array.ForEach(deleted, file => File.Delete(_temporary["staging/pki/etcd/" + file]));
 
         Assert.True(_rotation.HasEnded);
         Assert.Throws<EtcdCertificateException>(() => _rotation.Enter(EtcdAuthorityPass.Drop, _topology));
         _rotation.Forget();
         Assert.False(_rotation.HasEnded);
-        Assert.Equal(own, File.ReadAllText(_staging.AuthorityKeyPath));
+        Assert.Equal(own, File.ReadAllText(_staging.CaKeyPath));
     }
 
     [Fact]
     public async Task Fault39_A_CA_whose_key_is_lost_is_replaced_all_the_same()
     {
         await BuildAsync();
-        File.Delete(_staging.AuthorityKeyPath);
+        File.Delete(_staging.CaKeyPath);
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         _rotation.Enter(EtcdAuthorityPass.Trust, _topology);
-        Assert.False(File.Exists(_staging.AuthorityKeyPath));
+        Assert.False(File.Exists(_staging.CaKeyPath));
         _rotation.Enter(EtcdAuthorityPass.Leaves, _topology);
-        Assert.True(_staging.Authority.Read(Make.Now).HasKey);
+        Assert.True(_staging.Ca.Read(Make.Now).HasKey);
     }
 
     [Theory]
@@ -170,7 +170,7 @@ public sealed class StagedRotationTests : IDisposable
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         _rotation.Enter(reached, _topology);
 
-        var back = new StagedRotation(_staging, isBack: true);
+        var back = new StagedRotation(_staging, isRollback: true);
         back.Enter(EtcdAuthorityPass.Trust, _topology);
         Assert.Equal(wasDropped, back.WasOldDropped);
         back.Forget();
@@ -179,7 +179,7 @@ public sealed class StagedRotationTests : IDisposable
 
     private async Task BuildAsync()
     {
-        await _staging.Authority.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
+        await _staging.Ca.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         foreach (EtcdMember member in _topology.Members)
         {
             await _staging.Certificates(_topology, member, Make.Now).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);

@@ -78,7 +78,7 @@ public sealed class StagingFolderTests : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no Unix modes.");
         await Fill();
-        foreach (string key in new[] { _staging.AuthorityKeyPath, _staging.KeyPath(Infra0, KubeadmCertificates.PeerName) })
+        foreach (string key in new[] { _staging.CaKeyPath, _staging.KeyPath(Infra0, KubeadmCertificates.PeerName) })
         {
 #pragma warning disable CA1416 // Skipped on Windows.
             File.SetUnixFileMode(key, (UnixFileMode)Convert.ToInt32("644", 8));
@@ -86,7 +86,7 @@ public sealed class StagingFolderTests : IDisposable
         }
 
         await Fill();
-        Assert.Equal("600", Mode(_staging.AuthorityKeyPath));
+        Assert.Equal("600", Mode(_staging.CaKeyPath));
         Assert.Equal("600", Mode(_staging.KeyPath(Infra0, KubeadmCertificates.PeerName)));
     }
 
@@ -117,7 +117,7 @@ public sealed class StagingFolderTests : IDisposable
 
         Assert.Equal(5, removed.Count);
         Assert.Equal(["pki/etcd/ca.key"], Files().Where(f => f.Contains(".key", StringComparison.Ordinal)));
-        Assert.Equal([_staging.AuthorityKeyPath], _staging.RemoveKeys(keepCaKey: false));
+        Assert.Equal([_staging.CaKeyPath], _staging.RemoveKeys(keepCaKey: false));
         Assert.Equal(8, Files().Count);
         Assert.Empty(_staging.RemoveKeys(keepCaKey: false));
     }
@@ -130,7 +130,7 @@ public sealed class StagingFolderTests : IDisposable
 
         Assert.Empty(removal.Remaining);
         Assert.False(Directory.Exists(_staging.Path));
-        Assert.Contains(_staging.AuthorityKeyPath, removal.Removed);
+        Assert.Contains(_staging.CaKeyPath, removal.Removed);
         Assert.Empty(_staging.Remove().Removed);
     }
 
@@ -155,7 +155,7 @@ public sealed class StagingFolderTests : IDisposable
     public async Task A_member_called_pki_is_no_trouble()
     {
         EtcdTopology topology = Make.Topology(EtcdKeyAlgorithm.EcdsaP256, new EtcdMember("pki", "10.0.0.6"));
-        await _staging.Authority.EnsureAsync(topology, Make.Now, default);
+        await _staging.Ca.EnsureAsync(topology, Make.Now, default);
         await _staging.Certificates(topology, topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default);
 
         Assert.Equal(EtcdChange.Unchanged, (await _staging.Certificates(topology, topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default)).Status);
@@ -272,7 +272,7 @@ public sealed class StagingFolderTests : IDisposable
     private async Task Fill()
     {
         _staging.WriteKubeadmConfig(Infra0, "x\n");
-        await _staging.Authority.EnsureAsync(_topology, Make.Now, default);
+        await _staging.Ca.EnsureAsync(_topology, Make.Now, default);
         await _staging.Certificates(_topology, Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, default);
     }
 }

@@ -2,7 +2,7 @@
 extern alias rules;
 
 global using ClusterView = rules::EtcdHa.Core.Cluster.Quorum.ClusterView;
-global using Disturbance = rules::EtcdHa.Core.Cluster.Quorum.Disturbance;
+global using Disruption = rules::EtcdHa.Core.Cluster.Quorum.Disruption;
 global using IdentityRule = rules::EtcdHa.Core.Cluster.Quorum.IdentityRule;
 global using NextStartRule = rules::EtcdHa.Core.Cluster.Quorum.NextStartRule;
 global using QuorumRule = rules::EtcdHa.Core.Cluster.Quorum.QuorumRule;

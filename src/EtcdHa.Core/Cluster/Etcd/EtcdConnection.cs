@@ -154,14 +154,14 @@ internal sealed partial class EtcdConnection : IDisposable
         => (await GetAsync(endpoint, credentials, "/debug/vars", CommandLine(), cancellation))?.Split("\",\"") ?? [];
 
     private static async Task<string?> GetAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex wanted, CancellationToken cancellation)
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex desired, CancellationToken cancellation)
     {
         SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
         using var reader = new StreamReader(stream);
         try
         {
             await stream.WriteAsync(Request(path), cancellation);
-            Match match = wanted.Match(await reader.ReadToEndAsync(cancellation));
+            Match match = desired.Match(await reader.ReadToEndAsync(cancellation));
             return match.Success ? match.Groups[1].Value : null;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)

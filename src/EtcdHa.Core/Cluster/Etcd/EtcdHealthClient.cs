@@ -136,7 +136,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     public Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
-        => CallAsync(endpoint, credentials, call.Time, call.ErrorId, call.What, call.AskAsync, cancellationToken);
+        => CallAsync(endpoint, credentials, call.Time, call.ErrorId, call.What, call.QueryAsync, cancellationToken);
 
     private static async Task<IReadOnlyList<EtcdClusterMember>> ListAsync(EtcdConnection connection, CancellationToken cancellation)
     {

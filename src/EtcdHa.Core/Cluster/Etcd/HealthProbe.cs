@@ -31,7 +31,7 @@ internal sealed class HealthProbe(
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
     {
-        EtcdEndpointHealth row = await AskAsync(topology, member, new Uri(member.ClientUrl(topology)), access, cancellationToken);
+        EtcdEndpointHealth row = await QueryAsync(topology, member, new Uri(member.ClientUrl(topology)), access, cancellationToken);
         return row with { Topology = topology, Member = member };
     }
 
@@ -41,7 +41,7 @@ internal sealed class HealthProbe(
     {
         EtcdEndpointHealth[] rows = await Task.WhenAll(
             topology.Members.Select(member => CheckAsync(topology, member, access, cancellationToken)));
-        return [.. FoundingIds.Explain(topology, [.. EtcdStatus.Compare(rows)])];
+        return [.. BootstrapIds.Explain(topology, [.. EtcdStatus.Compare(rows)])];
     }
 
     /// <summary>The health of a member that the topology does not have, if need be asked from the hosts of those it has. Its URL may lead
@@ -54,7 +54,7 @@ internal sealed class HealthProbe(
         {
             // All at once, as one that hangs takes all of its time. The first that finds it is enough; the others end by themselves.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
-            List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => AskAsync(topology, host, url, access, cancellationToken))];
+            List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
             {
                 Task<EtcdEndpointHealth> answer = await Task.WhenAny(answers);
@@ -215,7 +215,7 @@ internal sealed class HealthProbe(
         return await call(new EtcdEndpoint(url, host.ConnectAsync));
     }
 
-    private async Task<EtcdEndpointHealth> AskAsync(
+    private async Task<EtcdEndpointHealth> QueryAsync(
         EtcdTopology topology, EtcdMember host, Uri url, EtcdAccess access, CancellationToken cancellationToken)
     {
         EtcdEndpointHealth? direct = null;
@@ -229,7 +229,7 @@ internal sealed class HealthProbe(
             }
         }
 
-        EtcdEndpointHealth other = await AskThroughAsync(topology, host, url, access, cancellationToken);
+        EtcdEndpointHealth other = await QueryThroughAsync(topology, host, url, access, cancellationToken);
         if (direct is not null && other.MemberId is not null)
         {
             _closedToUs[host.Name] = true;
@@ -238,7 +238,7 @@ internal sealed class HealthProbe(
         return other.MemberId is null && direct is not null ? direct : other;
     }
 
-    private async Task<EtcdEndpointHealth> AskThroughAsync(
+    private async Task<EtcdEndpointHealth> QueryThroughAsync(
         EtcdTopology topology, EtcdMember member, Uri url, EtcdAccess access, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();

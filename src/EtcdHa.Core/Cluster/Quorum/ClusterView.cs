@@ -47,7 +47,7 @@ internal sealed record ClusterView
     private bool IsDown(EtcdMember? member) => member is not null && Hosts.TryGetValue(member.Name, out HostEtcd? host) && !host.MayRun;
 
     /// <summary>The member to ask for all: the leader, where it can be asked. Null: none serves.</summary>
-    public EtcdMember? Speaker
+    public EtcdMember? Endpoint
         => Quorum.Members.Where(m => m is { Service: EtcdMemberService.Serving, Member: not null }).MaxBy(m => m.IsLeader)?.Member;
 
     /// <summary>True for a member that serves, and for a learner that does what learners do.</summary>
@@ -63,7 +63,7 @@ internal sealed record ClusterView
     public IEnumerable<string> Alarms => Quorum.Members.SelectMany(m => m.Health?.Alarms ?? []).Distinct();
 
     /// <summary>The cluster as it is once some members serve that do not.</summary>
-    public ClusterView Mended(IReadOnlyCollection<EtcdMember> members) => this with
+    public ClusterView WithHealthy(IReadOnlyCollection<EtcdMember> members) => this with
     {
         Quorum = Quorum with
         {

@@ -44,7 +44,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     {
         try
         {
-            bool isCleared = !string.IsNullOrEmpty(await hosts.TryAskAsync(member, Query, QueryTime, cancellationToken))
+            bool isCleared = !string.IsNullOrEmpty(await hosts.TryQueryAsync(member, Query, QueryTime, cancellationToken))
                 && await TryClearAsync(await hosts.OpenAsync(member, cancellationToken), topology, member, log, cancellationToken);
             _checkedAt[member.Name] = isCleared ? null : clock.GetTimestamp();
         }
@@ -61,8 +61,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     public static async Task<bool> TryClearAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, OperationLog log, CancellationToken cancellationToken)
     {
-        string backOff = await session.AskAsync(Query, cancellationToken);
-        HostEtcd? host = backOff.Length == 0 ? null : await session.AskAsync(HostEtcd.Query(topology, member), cancellationToken);
+        string backOff = await session.QueryAsync(Query, cancellationToken);
+        HostEtcd? host = backOff.Length == 0 ? null : await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
         if (host is not { Own.Count: 0, Manifest: not null, IsKubeletRunning: true }
             || NextStartRule.Refusal(session.HostName, topology, member, host) is not null)
         {

@@ -10,16 +10,16 @@ internal static class DataComparison
 
     /// <returns>One row a member of the running cluster.</returns>
     public static async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
-        IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdDataComparison[] rows = [];
         for (int i = 0; i < Tries; i++)
         {
-            EtcdDataComparison[] newest = await AskAsync(health, view, 0, cancellationToken);
-            rows = await AskAsync(health, view, newest.Min(r => r.Revision) ?? 0, cancellationToken);
+            EtcdDataComparison[] newest = await QueryAsync(health, view, 0, cancellationToken);
+            rows = await QueryAsync(health, view, newest.Min(r => r.Revision) ?? 0, cancellationToken);
             if (rows.Where(r => r.Hash is not null).DistinctBy(r => r.CompactRevision).Count() <= 1)
             {
-                return await WithRevisionsAsync(health, view, Judge(rows), newest, cancellationToken);
+                return await WithRevisionsAsync(health, view, Evaluate(rows), newest, cancellationToken);
             }
         }
 
@@ -27,7 +27,7 @@ internal static class DataComparison
     }
 
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>; <c>EtcdDataNotCompared</c>: it could not be told.</exception>
-    public static async Task RequireSameAsync(IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    public static async Task RequireSameAsync(IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdDataComparison[] others =
             [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Same)];
@@ -41,7 +41,8 @@ internal static class DataComparison
 
     /// <summary>As <see cref="RequireSameAsync"/>, but what could not be told is only warned of.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
-    public static async Task CheckAsync(IClusterHealth health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+    public static async Task CheckAsync(
+        IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
     {
         try
         {
@@ -55,7 +56,7 @@ internal static class DataComparison
 
     /// <summary>As <see cref="CheckAsync"/>, where all members run one version: those of different ones do not hash alike.</summary>
     public static Task CheckOfOneVersionAsync(
-        IClusterHealth health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
         => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1
             ? CheckAsync(health, view, warn, cancellationToken)
             : Task.CompletedTask;
@@ -64,7 +65,7 @@ internal static class DataComparison
     /// so is a cluster with several versions of etcd, because those compute different hashes.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
     public static async Task CheckStartedAsync(
-        IClusterHealth health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
+        IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
         CancellationToken cancellationToken)
     {
         EtcdQuorumMember[] healthy = [.. view.Quorum.Members.Where(ClusterView.Works)];
@@ -88,24 +89,24 @@ internal static class DataComparison
 
     /// <summary>The disturbance with what <see cref="QuorumRule"/> must know of the data: for a removal under the alarm CORRUPT, whose
     /// is odd.</summary>
-    public static async Task<Disturbance> WithOddOnesAsync(
-        Disturbance disturbance, IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+    public static async Task<Disruption> WithDivergentMembersAsync(
+        Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
-        if (!view.IsCorrupt || disturbance is not { Step: EtcdQuorumStep.Remove, OddOnes: null })
+        if (!view.IsCorrupt || disruption is not { Step: EtcdQuorumStep.Remove, DivergentMembers: null })
         {
-            return disturbance;
+            return disruption;
         }
 
         // Where all have answered and no data is that of most, only the operator can choose.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.Undecided);
-        return disturbance with { OddOnes = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
+        return disruption with { DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
     }
 
     // Equal hashes at the lowest revision prove nothing if a member never gets the later ones, as in an empty cluster with the same ID.
     // After a linearizable read a member has every revision that any member had before the read.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
-        IClusterHealth health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
+        IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
     {
         long? highest = newest.Max(r => r.Revision);
@@ -117,7 +118,7 @@ internal static class DataComparison
         IReadOnlyList<EtcdEndpointHealth> reads = await health.CheckAsync(view.Quorum.Topology, cancellationToken);
         string[] behind =
         [
-            .. (await AskAsync(health, view, 0, cancellationToken))
+            .. (await QueryAsync(health, view, 0, cancellationToken))
                 .Where(r => r.Revision < highest && reads.Any(read => read.Member == r.Member && read.HasQuorum == true))
                 .Select(r => r.Name),
         ];
@@ -132,7 +133,7 @@ internal static class DataComparison
     }
 
     // Most of all members: one that did not answer may be on either side.
-    private static EtcdDataComparison[] Judge(EtcdDataComparison[] rows)
+    private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];
         uint? right = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
@@ -148,8 +149,8 @@ internal static class DataComparison
         ];
     }
 
-    private static Task<EtcdDataComparison[]> AskAsync(
-        IClusterHealth health, ClusterView view, long revision, CancellationToken cancellationToken)
+    private static Task<EtcdDataComparison[]> QueryAsync(
+        IEtcdClusterClient health, ClusterView view, long revision, CancellationToken cancellationToken)
         => Task.WhenAll(view.Quorum.Members.Select(async member =>
         {
             EtcdDataComparison row = new()

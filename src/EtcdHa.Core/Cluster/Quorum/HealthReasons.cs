@@ -21,19 +21,19 @@ internal sealed class HealthReasons(ClusterHosts hosts)
 
     private async Task<string> CauseAsync(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge, CancellationToken cancellationToken)
         => await LogAsync(topology, member, cancellationToken, maxAge) is { Length: > 0 } log ? $"etcd's log: {log}"
-            : await hosts.TryAskAsync(member, HostEtcd.Query(topology, member), LogTime, cancellationToken) is not { } host ? ""
+            : await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), LogTime, cancellationToken) is not { } host ? ""
             : host is { IsKubeletRunning: false, Own.Count: 0 } ? "the kubelet does not run; journalctl -u kubelet on the host tells why"
             : await LacksImageAsync(topology, member, cancellationToken)
                 ? $"{EtcdImage.For(topology)} is not on the host; Install-EtcdImage pulls it, or tells why it cannot"
             : "";
 
     private async Task<bool> LacksImageAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => await hosts.TryAskAsync(member, KubeletFacts.Query, LogTime, cancellationToken) is { } facts
+        => await hosts.TryQueryAsync(member, KubeletFacts.Query, LogTime, cancellationToken) is { } facts
             && ImagePuller.ToolOf(facts) is { } tool
-            && await hosts.TryAskAsync(member, tool.Query(EtcdImage.For(topology)), LogTime, cancellationToken) is "";
+            && await hosts.TryQueryAsync(member, tool.Query(EtcdImage.For(topology)), LogTime, cancellationToken) is "";
 
     /// <summary>What etcd said last on a member's host; empty when the host does not answer, or not in time.</summary>
     public async Task<string> LogAsync(
         EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken, TimeSpan? maxAge = null)
-        => await hosts.TryAskAsync(member, EtcdLog.Query(topology, member, maxAge), LogTime, cancellationToken) ?? "";
+        => await hosts.TryQueryAsync(member, EtcdLog.Query(topology, member, maxAge), LogTime, cancellationToken) ?? "";
 }

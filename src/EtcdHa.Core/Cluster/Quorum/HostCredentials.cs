@@ -63,7 +63,7 @@ internal static class HostCredentials
         HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken)
     {
         IEnumerable<string> pairs = KubeadmCertificates.ClientNames.Select(name => files.First(f => f.Name == name)).Select(
-            f => $"pair {PosixShell.Quote(f.AuthorityPath!)} {PosixShell.Quote(f.Path)} {PosixShell.Quote(f.KeyPath!)}\n");
+            f => $"pair {PosixShell.Quote(f.CaPath!)} {PosixShell.Quote(f.Path)} {PosixShell.Quote(f.KeyPath!)}\n");
         const string Function = """
             pair() {
                 [ -r "$1" ] && [ -r "$2" ] && [ -r "$3" ] || return 0
@@ -75,8 +75,8 @@ internal static class HostCredentials
         RemoteOutput answer = await session.RunAsync(
             "read a client's certificate", Function + string.Concat(pairs) + "exit 1\n", Timeout, cancellationToken, repeatable: true);
         string[] texts = answer.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return answer.ExitCode == 0 && texts is [var authority, var certificate, var key]
-            ? EtcdClientCredentials.Of(Text(authority), Text(certificate), Convert.FromBase64String(key))
+        return answer.ExitCode == 0 && texts is [var ca, var certificate, var key]
+            ? EtcdClientCredentials.Of(Text(ca), Text(certificate), Convert.FromBase64String(key))
             : null;
     }
 

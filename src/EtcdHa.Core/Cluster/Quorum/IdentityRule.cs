@@ -19,7 +19,7 @@ internal static class IdentityRule
     /// <returns>Each setting with its value now and then, in words.</returns>
     public static IReadOnlyList<string> Changes(EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
     {
-        if (host.Settings is not { } now || FoundPod.Read(manifest) is not { } pod)
+        if (host.Settings is not { } now || ObservedPod.Read(manifest) is not { } pod)
         {
             return [];
         }

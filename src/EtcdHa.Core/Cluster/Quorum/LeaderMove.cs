@@ -11,7 +11,7 @@ internal static class LeaderMove
     /// <returns>The ID of the one that took it.</returns>
     /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
     public static async Task<string> RunAsync(
-        IClusterHealth health, ClusterView view, IReadOnlyList<EtcdMember> without, string? to, Action<string> verbose,
+        IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> without, string? to, Action<string> verbose,
         CancellationToken cancellationToken)
     {
         EtcdTopology topology = view.Quorum.Topology;

@@ -19,10 +19,10 @@ internal static class MemberRestart
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: it has no manifest; <c>EtcdToolMissing</c>; <c>EtcdStillRuns</c>: it
     /// did not end.</exception>
     public static async Task<EtcdMemberRestart> RunAsync(
-        Governor governor, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
+        QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
         bool isDefragmented = false)
     {
-        HostEtcd before = await governor.SeeAsync(member, cancellationToken);
+        HostEtcd before = await quorumGuard.ObserveHostAsync(member, cancellationToken);
         if (before.Manifest is null)
         {
             throw before.Stopped is null ? NotInstalled(session, member)
@@ -31,7 +31,7 @@ internal static class MemberRestart
 
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "asked for");
-        Passage passage = await governor.EnterAsync(new Passage(member, before, change), cancellationToken);
+        DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         string stop = AsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, EndTime, isForGood: false);
         (string script, TimeSpan longer) = (stop + "back\n", TimeSpan.Zero);
         if (isDefragmented && before.Own is [{ } etcd, ..])
@@ -41,8 +41,8 @@ internal static class MemberRestart
         }
 
         await EndAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
-        await governor.LeaveAsync(passage, cancellationToken);
-        EtcdProcess after = await governor.AwaitProcessAsync(passage, cancellationToken);
+        await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
+        EtcdProcess after = await quorumGuard.AwaitProcessAsync(permit, cancellationToken);
         return new EtcdMemberRestart
         {
             Topology = topology,
@@ -60,7 +60,7 @@ internal static class MemberRestart
     public static async Task<string?> FindV2StoreToolAsync(
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
-        KubeletFacts facts = await session.AskAsync(KubeletFacts.Query, cancellationToken);
+        KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
         string? runner = ImagePuller.RunnerOf(facts, image, topology.DataDirectory);
         if (runner is null)
         {
@@ -86,15 +86,16 @@ internal static class MemberRestart
     /// <returns>Why the data could not be looked through; null when nothing was found.</returns>
     /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and those of <see cref="EndAsync"/>.</exception>
     public static async Task<string?> CheckV2StoreAsync(
-        HostSession session, EtcdTopology topology, Passage passage, string manifest, string tool, CancellationToken cancellationToken)
+        HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
+        CancellationToken cancellationToken)
     {
         // Cut off meanwhile, it is a member that Start-EtcdMember starts.
         string stop = AsideScript.MakeRoom + AsideScript.Stop(
-            passage.Change.Path, passage.Before.Own, topology.DataDirectory, EndTime, isForGood: false,
+            permit.Change.Path, permit.Before.Own, topology.DataDirectory, EndTime, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
-        string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, passage.Member));
+        string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
         RemoteOutput answer = await EndAsync(
-            session, topology, passage.Member, "look for data of etcd 2", stop + check, cancellationToken, V2StoreCheck.Time);
+            session, topology, permit.Member, "look for data of etcd 2", stop + check, cancellationToken, V2StoreCheck.Time);
         return answer.Answer.Value("untold");
     }
 

@@ -12,13 +12,13 @@ internal static class MemberStop
     private static readonly TimeSpan MoveTime = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Stops it, once the governor has let it go; one that is stopped stays so.</summary>
+    /// <summary>Stops it, once the quorum guard has let it go; one that is stopped stays so.</summary>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>, and those of
     /// <see cref="NextStartRule"/>.</exception>
     public static async Task StopAsync(
-        Governor governor, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+        QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
     {
-        HostEtcd now = await governor.SeeAsync(member, cancellationToken);
+        HostEtcd now = await quorumGuard.ObserveHostAsync(member, cancellationToken);
         if (now is { Manifest: null, Stopped: null })
         {
             throw MemberRestart.NotInstalled(session, member);
@@ -51,11 +51,13 @@ internal static class MemberStop
 
     /// <summary>Puts its manifest back as it was, and waits until it serves: then it has what the others have. Where that was done
     /// before, it only waits.</summary>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and those of <see cref="Governor.EnterAsync"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and those of
+    /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
-    public static async Task StartAsync(Governor governor, HostSession session, EtcdMember member, CancellationToken cancellationToken)
+    public static async Task StartAsync(
+        QuorumGuard quorumGuard, HostSession session, EtcdMember member, CancellationToken cancellationToken)
     {
-        HostEtcd before = await governor.SeeAsync(member, cancellationToken);
+        HostEtcd before = await quorumGuard.ObserveHostAsync(member, cancellationToken);
         FileStep manifest = MemberSteps.Manifest(before.Stopped ?? before.Manifest ?? throw MemberRestart.NotInstalled(session, member));
         if (before.Stopped is null)
         {
@@ -63,31 +65,31 @@ internal static class MemberStop
         }
 
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Created, "asked for");
-        Passage passage = await governor.EnterAsync(new Passage(member, before, change), cancellationToken);
+        DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         if (before.Stopped is not null)
         {
             string script = $"{AsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, manifest.Path)}\n";
             (await session.ChangeAsync("start etcd", script, MoveTime, cancellationToken)).ThrowIfFailed();
         }
 
-        await governor.LeaveAsync(passage, cancellationToken);
+        await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
     }
 
     /// <summary>Waits until members that were started together serve; not where too few run for that.</summary>
     public static async Task<ClusterView> AwaitAsync(
-        Governor governor, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
+        QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
     {
         long start = clock.GetTimestamp();
         while (true)
         {
-            ClusterView view = await governor.LookAsync(members, cancellationToken);
+            ClusterView view = await quorumGuard.ObserveAsync(members, cancellationToken);
             if (view.TooFewRun || clock.GetElapsedTime(start) >= limit
                 || members.All(m => view.Find(m) is { } found && ClusterView.Works(found)))
             {
                 return view;
             }
 
-            await Task.WhenAll(members.Select(member => governor.BackOff.PollAsync(member, cancellationToken)));
+            await Task.WhenAll(members.Select(member => quorumGuard.BackOff.PollAsync(member, cancellationToken)));
             await Task.Delay(Pause, clock, cancellationToken);
         }
     }

@@ -13,7 +13,7 @@ internal static class PeerCertificate
         HostSession session, EtcdTopology topology, EtcdMember member, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var files = new HostCertificates(new(now, TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, member));
-        SeenCertificates seen = await files.OfMemberAsync(session, cancellationToken);
+        ObservedCertificates seen = await files.OfMemberAsync(session, cancellationToken);
         EtcdFoundCertificate peer = seen.Rows.First(row => row.Name == KubeadmCertificates.PeerName);
         if (peer.NotAfter < now)
         {

@@ -15,23 +15,23 @@ internal static class QuorumRule
         + "cluster was built with (-StagingPath), and run the command again: what cannot be asked may be what holds the quorum.";
 
     /// <param name="steady">Time it must have been as it is; <see cref="Steady"/> by default.</param>
-    public static EtcdQuorumDecision Decide(Disturbance disturbance, ClusterView view, TimeSpan? steady = null)
+    public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? steady = null)
     {
-        Numbers numbers = Count(disturbance, view);
-        Judgement judgement = Judge(disturbance, view, numbers, steady ?? Steady);
+        Numbers numbers = Count(disruption, view);
+        Evaluation evaluation = Evaluate(disruption, view, numbers, steady ?? Steady);
         return new EtcdQuorumDecision
         {
             Topology = view.Quorum.Topology,
-            Member = disturbance.Members,
-            Step = disturbance.Step,
-            Verdict = judgement.Verdict,
-            Reason = judgement.Reason,
+            Member = disruption.Members,
+            Step = disruption.Step,
+            Verdict = evaluation.Verdict,
+            Reason = evaluation.Reason,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,
             Staying = numbers.Staying,
             Quorum = numbers.Quorum,
-            Text = judgement.Text,
-            Remedy = judgement.Remedy,
+            Text = evaluation.Text,
+            Remedy = evaluation.Remedy,
         };
     }
 
@@ -39,30 +39,30 @@ internal static class QuorumRule
     public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
         => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data }
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disturbance(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == OthersServe;
+            && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == OthersServe;
 
     // The first that holds decides.
-    private static Judgement Judge(Disturbance disturbance, ClusterView view, Numbers numbers, TimeSpan steady)
+    private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan steady)
     {
         EtcdQuorum cluster = view.Quorum;
         EtcdQuorumMember[] missing =
-            [.. cluster.Members.Where(m => !ClusterView.Works(m) && (!m.IsLearner || disturbance.Step == EtcdQuorumStep.Promote))];
+            [.. cluster.Members.Where(m => !ClusterView.Works(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string bringUp = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
-            + (disturbance.Step == EtcdQuorumStep.Add ? ", or take it out (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
+            + (disruption.Step == EtcdQuorumStep.Add ? ", or take it out (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
         bool isTooFew = numbers.Staying < numbers.Quorum;
-        return disturbance.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
+        return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
                 ? Wait(TooFewOthers, $"{numbers}: {why}", bringUp)
             : view.IsNothingRunning ? Go(NothingRuns, "no etcd runs on any host")
-            : OfHosts(disturbance, view) is { } host ? host
+            : OfHosts(disruption, view) is { } host ? host
             : view.IsQuorumLost(steady)
                 ? Go(QuorumIsLost, $"{numbers}; the quorum is lost already, and this can only help")
             : cluster.HasQuorum == false
                 ? Wait(NotSteady, $"{numbers}; the cluster does not answer, perhaps for a moment only", bringUp)
             : !cluster.IsListKnown ? Wait(MembersUnknown, $"no member told who the members are ({why})", AskAgain)
-            : disturbance.TakesAway && disturbance.Members.All(m => view.Find(m) is not { IsLearner: false })
-                ? Go(DoesNotVote, $"{disturbance.Names} does not vote in the cluster")
-            : view.IsCorrupt && !IsMendingRemoval(disturbance, view) && !IsStart(disturbance, view)
+            : disruption.TakesAway && disruption.Members.All(m => view.Find(m) is not { IsLearner: false })
+                ? Go(DoesNotVote, $"{disruption.Names} does not vote in the cluster")
+            : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
                 ? No(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
                     "Compare-EtcdData tells which member it is, and Repair-EtcdMember brings it back: without a good member the "
                     + "corrupt copy could be left in charge. Where all have the same data: Clear-EtcdAlarm.")
@@ -80,71 +80,72 @@ internal static class QuorumRule
             : Go(OthersServe, $"{numbers}");
     }
 
-    private static bool IsStart(Disturbance disturbance, ClusterView view) => disturbance.Step == EtcdQuorumStep.Restart
-        && disturbance.In(view).All(m => m.Service == EtcdMemberService.NotServing);
+    private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Restart
+        && disruption.In(view).All(m => m.Service == EtcdMemberService.NotServing);
 
     // The good ones that can be asked are what tells which copy is the corrupt one.
-    private static bool IsMendingRemoval(Disturbance disturbance, ClusterView view) => disturbance.Step == EtcdQuorumStep.Remove
-        && disturbance.In(view).Where(m => m is { Service: EtcdMemberService.Serving, Member: not null })
-            .All(m => disturbance.OddOnes?.Contains(m.Name) == true);
+    private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Remove
+        && disruption.In(view).Where(m => m is { Service: EtcdMemberService.Serving, Member: not null })
+            .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);
 
-    private static Judgement Go(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Go, reason, text, "");
+    private static Evaluation Go(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Go, reason, text, "");
 
-    private static Judgement Wait(EtcdQuorumReason reason, string text, string remedy) => new(EtcdQuorumVerdict.Wait, reason, text, remedy);
+    private static Evaluation Wait(EtcdQuorumReason reason, string text, string remedy)
+        => new(EtcdQuorumVerdict.Wait, reason, text, remedy);
 
-    private static Judgement No(EtcdQuorumReason reason, string text, string remedy) => new(EtcdQuorumVerdict.No, reason, text, remedy);
+    private static Evaluation No(EtcdQuorumReason reason, string text, string remedy) => new(EtcdQuorumVerdict.No, reason, text, remedy);
 
     // A kubelet that does not run neither ends nor starts a pod; and with two etcds on a host nobody can say which one a change of its
     // manifest ends.
-    private static Judgement? OfHosts(Disturbance disturbance, ClusterView view) => disturbance.Members
-        .Where(m => disturbance.TakesAway && view.Hosts.ContainsKey(m.Name))
+    private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
+        .Where(m => disruption.TakesAway && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
-        .Select(m => disturbance.NeedsKubelet && !m.Host.IsKubeletRunning
+        .Select(m => disruption.NeedsKubelet && !m.Host.IsKubeletRunning
                 ? Wait(KubeletDown, $"{m.Name}: the kubelet does not run, and only it ends and starts a static pod",
                     "Start the kubelet: systemctl start kubelet, or Install-EtcdKubeletService.")
             : m.Host.All.Count > 1
                 ? Wait(SeveralEtcds, $"{m.Name}: {m.Host.All.Count} etcds run on the host: {string.Join("; ", m.Host.All)}",
                     "End the one that does not belong there, and what starts it.")
             : null)
-        .FirstOrDefault(judgement => judgement is not null);
+        .FirstOrDefault(evaluation => evaluation is not null);
 
-    private static Numbers Count(Disturbance disturbance, ClusterView view)
+    private static Numbers Count(Disruption disruption, ClusterView view)
     {
         EtcdQuorum cluster = view.Quorum;
         int voters = cluster.Voters;
-        EtcdQuorumMember[] touched = [.. disturbance.In(view).Where(m => !m.IsLearner)];
+        EtcdQuorumMember[] touched = [.. disruption.In(view).Where(m => !m.IsLearner)];
         int staying = cluster.Serving - touched.Count(m => m.Service == EtcdMemberService.Serving);
-        EtcdQuorumMember[] learners = [.. disturbance.In(view).Where(m => m.IsLearner)];
-        return disturbance.Step switch
+        EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
+        return disruption.Step switch
         {
             // A voter that was added and has not started counts, and does not serve. To a single member a second one is added all the same:
             // etcd allows it.
-            EtcdQuorumStep.Add => new(disturbance, cluster.Serving, voters == 1 ? 1 : voters + 1),
-            EtcdQuorumStep.Remove => new(disturbance, staying, Math.Max(1, voters - touched.Length)),
+            EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
+            EtcdQuorumStep.Remove => new(disruption, staying, Math.Max(1, voters - touched.Length)),
 
             // A promoted learner raises the quorum even if it is down.
-            EtcdQuorumStep.Promote => new(disturbance, cluster.Serving + learners.Count(ClusterView.Works), voters + learners.Length),
-            _ => new(disturbance, staying, voters),
+            EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.Works), voters + learners.Length),
+            _ => new(disruption, staying, voters),
         };
     }
 
-    private sealed record Judgement(EtcdQuorumVerdict Verdict, EtcdQuorumReason Reason, string Text, string Remedy);
+    private sealed record Evaluation(EtcdQuorumVerdict Verdict, EtcdQuorumReason Reason, string Text, string Remedy);
 
-    private readonly record struct Numbers(Disturbance Disturbance, int Staying, int Voters)
+    private readonly record struct Numbers(Disruption Disruption, int Staying, int Voters)
     {
-        private bool NeedsAllOthers => Disturbance.Step == EtcdQuorumStep.Defragment && Voters > 2;
+        private bool NeedsAllOthers => Disruption.Step == EtcdQuorumStep.Defragment && Voters > 2;
 
         public int Quorum => NeedsAllOthers ? Voters - 1 : (Voters / 2) + 1;
 
         public override string ToString()
         {
-            string what = Disturbance.Step switch
+            string what = Disruption.Step switch
             {
-                EtcdQuorumStep.Restart => $"while {Disturbance.Names} restarts",
-                EtcdQuorumStep.Stop => $"without {Disturbance.Names}",
-                EtcdQuorumStep.Remove => $"once {Disturbance.Names} is removed",
-                EtcdQuorumStep.Promote => $"once {Disturbance.Names} votes",
-                EtcdQuorumStep.Defragment => $"while {Disturbance.Names} is defragmented",
+                EtcdQuorumStep.Restart => $"while {Disruption.Names} restarts",
+                EtcdQuorumStep.Stop => $"without {Disruption.Names}",
+                EtcdQuorumStep.Remove => $"once {Disruption.Names} is removed",
+                EtcdQuorumStep.Promote => $"once {Disruption.Names} votes",
+                EtcdQuorumStep.Defragment => $"while {Disruption.Names} is defragmented",
                 _ => "with one member more",
             };
             string needed = NeedsAllOthers ? "needed" : "quorum";

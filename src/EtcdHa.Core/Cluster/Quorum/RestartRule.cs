@@ -11,19 +11,19 @@ internal static class RestartRule
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
         => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
                 ? new("MemberIdentityChanges", hostName, member.Name, string.Join(", ", changes)) { Subject = member }
-            : view is not null && VersionOf(manifest) is { } wanted && (host.Manifest is null || VersionOf(host.Manifest) != wanted)
-                ? OfVersion(hostName, member, wanted, view)
+            : view is not null && VersionOf(manifest) is { } desired && (host.Manifest is null || VersionOf(host.Manifest) != desired)
+                ? OfVersion(hostName, member, desired, view)
             : null;
 
     /// <summary>The etcd that a manifest starts; null when it names no version.</summary>
     public static Version? VersionOf(string manifest)
         => ManifestDifference.ImageOf(manifest) is { } image ? EtcdImage.VersionIn(image) : null;
 
-    private static EtcdHostException? OfVersion(string hostName, EtcdMember member, Version wanted, ClusterView view)
+    private static EtcdHostException? OfVersion(string hostName, EtcdMember member, Version desired, ClusterView view)
     {
         EtcdEndpointHealth[] running =
             [.. view.Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>().Where(h => h.Version is not null)];
-        if (running.Length == 0 || view.Find(member)?.Health?.Version == wanted.ToString())
+        if (running.Length == 0 || view.Find(member)?.Health?.Version == desired.ToString())
         {
             return null;
         }
@@ -32,14 +32,14 @@ internal static class RestartRule
         // stays with the older one.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
-        if (wanted.Minor < data && isKnown)
+        if (desired.Minor < data && isKnown)
         {
-            return new("EtcdDowngraded", hostName, $"3.{data}", wanted) { Subject = member };
+            return new("EtcdDowngraded", hostName, $"3.{data}", desired) { Subject = member };
         }
 
         EtcdEndpointHealth oldest = running.MinBy(h => EtcdImage.VersionOf(h.Version!))!;
-        IReadOnlyList<Version> way = EtcdUpgrade.Way(EtcdImage.VersionOf(oldest.Version!) ?? wanted, wanted);
+        IReadOnlyList<Version> way = EtcdUpgrade.Path(EtcdImage.VersionOf(oldest.Version!) ?? desired, desired);
         return way.Count == 1 ? null
-            : new("EtcdUpgradeSkips", hostName, oldest.Version, wanted, string.Join(", then ", way)) { Subject = member };
+            : new("EtcdUpgradeSkips", hostName, oldest.Version, desired, string.Join(", then ", way)) { Subject = member };
     }
 }

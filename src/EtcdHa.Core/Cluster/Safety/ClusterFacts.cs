@@ -37,7 +37,7 @@ internal sealed record StagedFacts(string Path)
     /// <summary>True if the folder has the files of an unfinished CA rotation.</summary>
     public bool IsRotatingCa { get; init; }
 
-    public PlacedCertificate? Authority { get; init; }
+    public PlacedCertificate? Ca { get; init; }
 
     public bool HasCaKey { get; init; }
 
@@ -115,7 +115,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     }
 
     /// <summary>Whether the host trusts a CA of the staging folder; null if either has none.</summary>
-    public bool? TrustsStagedCa(InspectedHost host) => Staged.Authority is { } staged ? host.Authority?.Overlaps(staged) : null;
+    public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
     // Another cluster cannot have peers at the addresses of this cluster's members.
     private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
@@ -123,7 +123,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));
 
     private bool IsOfThisBuild(InspectedHost host) => host.ClusterId is { } id && (IsTokenKnown
-        ? HasToken(host) || FoundingIds.IsFoundedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+        ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : host.Etcd.Settings?["name"] == host.Member.Name);
 
     // The token stays in the manifests when members are added or removed, so it also identifies a cluster whose ID cannot be computed.

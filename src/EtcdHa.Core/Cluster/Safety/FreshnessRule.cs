@@ -40,7 +40,7 @@ internal static class FreshnessRule
     {
         string[] newer =
         [
-            .. Authority(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
+            .. Ca(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
             .. Decisions(facts, request.Operation),
         ];
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
@@ -57,7 +57,7 @@ internal static class FreshnessRule
     private static EtcdClusterException Stale(ClusterFacts facts, string newer)
         => new("LocalStateStale", newer, facts.Refresh) { Subject = facts.Topology };
 
-    private static IEnumerable<string> Authority(ClusterFacts facts, ClusterOperation operation)
+    private static IEnumerable<string> Ca(ClusterFacts facts, ClusterOperation operation)
     {
         bool?[] trust = [.. facts.Members.Select(facts.TrustsStagedCa)];
         return operation is not (Auxiliary or ReplaceFiles or ConfigureKubelet or UninstallCluster)
@@ -84,7 +84,7 @@ internal static class FreshnessRule
 
         bool IsNewer(InspectedHost host, string name) => host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
             && facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
-            && placed.Supersedes(staged, host.Authority!, facts.Topology.CertificateValidity, facts.Now)
+            && placed.Supersedes(staged, host.Ca!, facts.Topology.CertificateValidity, facts.Now)
             && (!issuesNewOnes || placed.Document!.KeyAlgorithm != staged.Document!.KeyAlgorithm
                 || CertificateChecks.Surplus(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
@@ -103,7 +103,7 @@ internal static class FreshnessRule
         }
 
         if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
-            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Authority: not null, Decisions.HasCaKey: false }))
+            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, Decisions.HasCaKey: false }))
         {
             yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -Force copies it there again)";
         }

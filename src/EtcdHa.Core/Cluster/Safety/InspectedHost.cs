@@ -36,7 +36,7 @@ internal sealed partial record InspectedHost(
     /// <summary>The member ID in the data's write-ahead log; null without readable data.</summary>
     public string? MemberId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null;
 
-    public PlacedCertificate? Authority => Certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName);
+    public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>The etcd version of a member that runs or was stopped. A manifest that does not start is ignored.</summary>
     public Version? Version
@@ -47,9 +47,9 @@ internal sealed partial record InspectedHost(
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         HostQuery<RestoreMark?> restore = RestoreMark.Query(topology);
         HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
-            topology.CertificatesDirectory, KubeadmCertificates.LeafNames.Append(KubeadmCertificates.AuthorityName));
+            topology.CertificatesDirectory, KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName));
         HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
-        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.KubeadmConfigPath]);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         return new("", Read) { Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts] };
 
         InspectedHost Read(HostAnswer answer)

@@ -65,7 +65,7 @@ internal static class UnfinishedRule
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
-                && facts.Members.Any(h => Pem.Certificates(h.Authority?.Pem ?? "").Count > 1);
+                && facts.Members.Any(h => Pem.Certificates(h.Ca?.Pem ?? "").Count > 1);
         string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
         string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
             : ". If that staging folder is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder");

@@ -88,10 +88,10 @@ internal sealed class KubeadmMember
     public void CheckSame(EtcdTopology topology, List<string> warnings)
     {
         EtcdMember member = topology.Members.First(m => m.Name == Name);
-        IReadOnlyList<EtcdNameValue> wanted = MemberArguments.Of(topology, member);
+        IReadOnlyList<EtcdNameValue> desired = MemberArguments.Of(topology, member);
         foreach (string name in Made.Where(m => m is not ("initial-cluster" or MemberArguments.InitialClusterToken)))
         {
-            string expected = wanted.First(a => a.Name == name).Value;
+            string expected = desired.First(a => a.Name == name).Value;
             string found = Argument(name) ?? KubeadmDefault(name, member);
             string[] all = [.. found.Split(',', StringSplitOptions.TrimEntries).Select(MemberUrl.Canonical)];
             if (Surplus(name, all, expected) is { } warning)
@@ -158,6 +158,6 @@ internal sealed class KubeadmMember
 
     private string? Argument(string name) => _file.Config.ExtraArgs.LastOrDefault(a => a.Name == name)?.Value;
 
-    private EtcdTopologyException NotTopology(string what, string found, string wanted) =>
-        new("KubeadmConfigNotTopology", Source, what, found, wanted);
+    private EtcdTopologyException NotTopology(string what, string found, string desired) =>
+        new("KubeadmConfigNotTopology", Source, what, found, desired);
 }

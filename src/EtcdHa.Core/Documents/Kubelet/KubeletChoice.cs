@@ -10,7 +10,7 @@ internal static class KubeletChoice
     /// <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c>, <c>CgroupDriverMismatch</c>.
     /// </exception>
     public static KubeletSettings Decide(
-        string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<FoundRuntime> found)
+        string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
         var warnings = new List<string>();
         KubeletRelease? release = KubeletRelease.Read(kubeletVersion);
@@ -26,14 +26,14 @@ internal static class KubeletChoice
             throw new EtcdHostException("KubeletSettingWithoutFile", host, generation, options.DropInPath) { Subject = host };
         }
 
-        FoundRuntime? runtime = RuntimeFor(host, options.ContainerRuntimeEndpoint, release, found, warnings);
+        ObservedRuntime? runtime = RuntimeFor(host, options.ContainerRuntimeEndpoint, release, found, warnings);
         if (runtime is { ServesCri: false })
         {
             string id = runtime.HasRefusedFlag ? "ContainerdCriNotLoaded" : "ContainerdCriDisabled";
             throw new EtcdHostException(id, host, runtime.Endpoint) { Subject = host };
         }
 
-        string pageDriver = generation == EtcdKubeletGeneration.Flags113 ? "cgroupfs" : KubeletSettings.PageCgroupDriver;
+        string pageDriver = generation == EtcdKubeletGeneration.Flags113 ? "cgroupfs" : KubeletSettings.GuideCgroupDriver;
         string driver = options.CgroupDriver is { } given
             ? Checked(host, given, release, runtime, warnings)
             : runtime?.CgroupDriver ?? pageDriver;
@@ -53,8 +53,8 @@ internal static class KubeletChoice
     /// <summary>The container runtime the kubelet is to use.</summary>
     /// <param name="endpoint">The endpoint that was given; null: it is looked for.</param>
     /// <exception cref="EtcdHostException"><c>ContainerRuntime…</c>, <c>DockershimRemoved</c>.</exception>
-    public static FoundRuntime? RuntimeFor(
-        string host, string? endpoint, KubeletRelease? release, IReadOnlyList<FoundRuntime> found, ICollection<string> warnings)
+    public static ObservedRuntime? RuntimeFor(
+        string host, string? endpoint, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
     {
         if (endpoint is not null)
         {
@@ -64,7 +64,7 @@ internal static class KubeletChoice
                 throw new EtcdHostException("ContainerRuntimeEndpointInvalid", host, endpoint) { Subject = host };
             }
 
-            FoundRuntime? given = found.FirstOrDefault(r => r.Runtime != EtcdContainerRuntime.Docker && r.IsAt(endpoint));
+            ObservedRuntime? given = found.FirstOrDefault(r => r.Runtime != EtcdContainerRuntime.Docker && r.IsAt(endpoint));
             if (given is null)
             {
                 warnings.Add($"no known container runtime was found at {endpoint}; the kubelet needs one there.");
@@ -73,7 +73,7 @@ internal static class KubeletChoice
             return given;
         }
 
-        FoundRuntime[] candidates = Candidates(release, found);
+        ObservedRuntime[] candidates = Candidates(release, found);
         string names = string.Join(", ", candidates.AsEnumerable());
         return candidates switch
         {
@@ -84,18 +84,18 @@ internal static class KubeletChoice
     }
 
     // Docker brings a containerd of its own. kubeadm took Docker then, up to 1.23; behind cri-dockerd Docker is no runtime of its own.
-    private static FoundRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<FoundRuntime> found)
+    private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
         bool isDockerOne = hasDockershim && !found.Any(r => r.Runtime == EtcdContainerRuntime.CriDockerd);
-        FoundRuntime[] candidates = [.. found.Where(r => r.ServesCri && (r.Runtime != EtcdContainerRuntime.Docker || isDockerOne))];
+        ObservedRuntime[] candidates = [.. found.Where(r => r.ServesCri && (r.Runtime != EtcdContainerRuntime.Docker || isDockerOne))];
         return hasDockershim && found.Any(r => r.Runtime == EtcdContainerRuntime.Docker)
             ? [.. candidates.Where(r => r.Runtime != EtcdContainerRuntime.Containerd)]
             : candidates;
     }
 
-    private static FoundRuntime? Nothing(
-        string host, KubeletRelease? release, IReadOnlyList<FoundRuntime> found, ICollection<string> warnings)
+    private static ObservedRuntime? Nothing(
+        string host, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
     {
         if (found.Any(r => r.Runtime == EtcdContainerRuntime.Docker))
         {
@@ -137,21 +137,21 @@ internal static class KubeletChoice
         return options.Generation == EtcdKubeletGeneration.Auto ? fitting : options.Generation;
     }
 
-    private static string? EndpointOf(KubeletOptions options, EtcdKubeletGeneration generation, FoundRuntime? runtime)
+    private static string? EndpointOf(KubeletOptions options, EtcdKubeletGeneration generation, ObservedRuntime? runtime)
     {
         bool namesEndpoint = generation is EtcdKubeletGeneration.Flags123 or EtcdKubeletGeneration.ConfigFile;
         return options.ContainerRuntimeEndpoint
-            ?? (runtime is null ? namesEndpoint ? KubeletSettings.PageEndpoint : null
+            ?? (runtime is null ? namesEndpoint ? KubeletSettings.GuideEndpoint : null
             : runtime.Runtime == EtcdContainerRuntime.Docker ? null
             : runtime.Endpoint);
     }
 
     // A kubelet of another driver than its runtime's starts no pod.
-    private static string Checked(string host, string given, KubeletRelease? release, FoundRuntime? runtime, List<string> warnings)
+    private static string Checked(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
         {
-            if (!(runtime.TellsDriver && release >= KubeletRelease.WithDriverFromRuntime))
+            if (!(runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime))
             {
                 throw new EtcdHostException("CgroupDriverMismatch", host, given, runtime, actual, runtime.DriverSetting) { Subject = host };
             }

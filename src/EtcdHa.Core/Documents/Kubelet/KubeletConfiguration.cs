@@ -15,7 +15,7 @@ internal static class KubeletConfiguration
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static string Write(KubeletOptions options, KubeletSettings settings)
     {
-        string endpoint = settings.ContainerRuntimeEndpoint ?? KubeletSettings.PageEndpoint;
+        string endpoint = settings.ContainerRuntimeEndpoint ?? KubeletSettings.GuideEndpoint;
         var lines = new YamlLines();
         lines.Fields(0, KubeletFields.Configuration(settings.CgroupDriver, endpoint, options.ManifestDirectory, options.Setting));
         return lines.ToString();

@@ -23,7 +23,7 @@ internal static partial class KubeletFiles
         => settings.HasConfigFile ? ["--config=" + options.ConfigPath] : [.. Flags(options, settings)];
 
     /// <summary>The argument that proves the drop-in is in force.</summary>
-    public static string ProvingArgument(KubeletOptions options, KubeletSettings settings)
+    public static string IdentifyingArgument(KubeletOptions options, KubeletSettings settings)
         => Arguments(options, settings).First(a => !a.StartsWith("--address", StringComparison.Ordinal));
 
     public static string Configuration(KubeletOptions options, KubeletSettings settings) => KubeletConfiguration.Write(options, settings);
@@ -35,8 +35,8 @@ internal static partial class KubeletFiles
     {
         // A flag and the field that took its place differ in spelling only, but for these.
         static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
-        string wanted = DropIn(options, settings) + Configuration(options, settings);
-        string[] known = ["config", "podmanifestpath", "allowprivileged", "containerruntime", .. Names(wanted).Select(Plain)];
+        string desired = DropIn(options, settings) + Configuration(options, settings);
+        string[] known = ["config", "podmanifestpath", "allowprivileged", "containerruntime", .. Names(desired).Select(Plain)];
         return Names(old).Distinct().Where(name => !known.Contains(Plain(name)));
     }
 

@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// <param name="ManifestDirectory">The folder of static pod manifests the kubelet watches. It runs every file it finds there.</param>
 /// <param name="ConfigPath">
 /// The KubeletConfiguration file. The page puts it into kubelet.service.d as kubelet.conf, where systemd reads it as one more drop-in and
-/// complains about each line; so the default lies elsewhere. <see cref="PageConfigPath"/> is the page's.
+/// complains about each line; so the default lies elsewhere. <see cref="GuideConfigPath"/> is the page's.
 /// </param>
 /// <param name="DropInPath">The systemd drop-in; its name must sort after kubeadm's <c>10-kubeadm.conf</c>.</param>
 /// <param name="CgroupDriver">cgroup driver, <c>systemd</c> or <c>cgroupfs</c>; null: the container runtime's.</param>
@@ -22,7 +22,7 @@ internal sealed record KubeletOptions(
     public const string DefaultConfigPath = "/etc/kubernetes/kubelet-etcd.yaml";
 
     /// <summary>The configuration's path on the documented page.</summary>
-    public const string PageConfigPath = "/etc/systemd/system/kubelet.service.d/kubelet.conf";
+    public const string GuideConfigPath = "/etc/systemd/system/kubelet.service.d/kubelet.conf";
 
     /// <summary>The drop-in's path on the documented page.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";

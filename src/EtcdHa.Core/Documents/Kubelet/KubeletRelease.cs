@@ -10,7 +10,7 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     public static KubeletRelease WithoutAllowPrivileged { get; } = new(1, 15);
 
     /// <summary>The page names the runtime's endpoint.</summary>
-    public static KubeletRelease PageWithEndpoint { get; } = new(1, 23);
+    public static KubeletRelease GuideWithEndpoint { get; } = new(1, 23);
 
     /// <summary>dockershim is gone: Docker needs cri-dockerd.</summary>
     public static KubeletRelease WithoutDockershim { get; } = new(1, 24);
@@ -35,7 +35,7 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
 
     public EtcdKubeletGeneration Generation =>
         this < WithoutAllowPrivileged ? EtcdKubeletGeneration.Flags113
-        : this < PageWithEndpoint ? EtcdKubeletGeneration.Flags115
+        : this < GuideWithEndpoint ? EtcdKubeletGeneration.Flags115
         : this < WithoutContainerRuntime ? EtcdKubeletGeneration.Flags123
         : EtcdKubeletGeneration.ConfigFile;
 

@@ -8,20 +8,20 @@ namespace EtcdHa.Core.Documents.Kubelet;
 internal sealed record KubeletSettings(
     EtcdKubeletGeneration Generation = EtcdKubeletGeneration.ConfigFile,
     KubeletRelease? Release = null,
-    string CgroupDriver = KubeletSettings.PageCgroupDriver,
-    string? ContainerRuntimeEndpoint = KubeletSettings.PageEndpoint)
+    string CgroupDriver = KubeletSettings.GuideCgroupDriver,
+    string? ContainerRuntimeEndpoint = KubeletSettings.GuideEndpoint)
 {
     /// <summary>The page's cgroup driver since 1.15; the kubelet's own default is cgroupfs.</summary>
-    public const string PageCgroupDriver = "systemd";
+    public const string GuideCgroupDriver = "systemd";
 
     /// <summary>The page's endpoint since 1.23.</summary>
-    public const string PageEndpoint = "unix:///var/run/containerd/containerd.sock";
+    public const string GuideEndpoint = "unix:///var/run/containerd/containerd.sock";
 
     /// <summary>The page's program, where the packages put it.</summary>
-    public const string PageProgram = "/usr/bin/kubelet";
+    public const string GuideProgram = "/usr/bin/kubelet";
 
     /// <summary>The kubelet's program on the host.</summary>
-    public string Program { get; init; } = PageProgram;
+    public string Program { get; init; } = GuideProgram;
 
     /// <summary>The runtime behind the endpoint; null when none was found.</summary>
     public EtcdContainerRuntime? Runtime { get; init; }

@@ -12,17 +12,17 @@ internal static partial class RuntimeFacts
 
     /// <summary>The runtimes whose sockets are there, in the order they were told.</summary>
     /// <param name="facts">Lines of a name, <c>|</c> and a value; others are passed over.</param>
-    public static IReadOnlyList<FoundRuntime> Read(string facts)
+    public static IReadOnlyList<ObservedRuntime> Read(string facts)
     {
         ILookup<string, string> values = facts.Split('\n')
             .Select(line => line.Split('|', 2))
             .Where(line => line.Length == 2)
             .ToLookup(line => line[0], line => line[1].TrimEnd('\r'), StringComparer.Ordinal);
         IEnumerable<string[]> sockets = values["socket"].Select(v => v.Split('|')).Where(v => v is [_, ['/', ..]]);
-        return [.. sockets.Select(v => Runtime(v[0], v[1], values)).OfType<FoundRuntime>()];
+        return [.. sockets.Select(v => Runtime(v[0], v[1], values)).OfType<ObservedRuntime>()];
     }
 
-    private static FoundRuntime? Runtime(string name, string socket, ILookup<string, string> values) => name switch
+    private static ObservedRuntime? Runtime(string name, string socket, ILookup<string, string> values) => name switch
     {
         "containerd" => Containerd(socket, values),
         "crio" => new(EtcdContainerRuntime.CriO, socket, Known(CrioSetting("cgroup_manager", values) ?? Systemd))
@@ -34,7 +34,7 @@ internal static partial class RuntimeFacts
         _ => null,
     };
 
-    private static FoundRuntime Containerd(string socket, ILookup<string, string> values)
+    private static ObservedRuntime Containerd(string socket, ILookup<string, string> values)
     {
         string? told = values["containerd-version"].Select(v => NumberedVersion().Match(v)).FirstOrDefault(m => m.Success)?.Value;
         Version? version = told is null ? null : Version.Parse(told);

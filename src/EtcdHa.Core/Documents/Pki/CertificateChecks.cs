@@ -31,7 +31,7 @@ internal static class CertificateChecks
         string?[] findings =
         [
             WrongTime(certificate, now), // isValid: Expired
-            certificate.Extensions.IsAuthority ? "it is a certificate authority, not a leaf" : null, // ours
+            certificate.Extensions.IsCa ? "it is a certificate authority, not a leaf" : null, // ours
             WhyNotSignedBy(certificate, authorityPem), // CheckSignatureFrom, checkSignature; checkNameConstraints
             WrongKey(certificate, key), // X509KeyPair, of crypto/tls
             WrongAlgorithm(certificate, expected), // parsePublicKey for curves; the rest is ours
@@ -74,7 +74,7 @@ internal static class CertificateChecks
 
     /// <summary>Everything that is wrong with a CA; empty when it is right.</summary>
     /// <param name="key">Its private key's public half; null for a CA whose key is kept elsewhere.</param>
-    public static IReadOnlyList<CertificateFinding> CheckAuthority(string certificatePem, CertificateKey? key, DateTimeOffset now)
+    public static IReadOnlyList<CertificateFinding> CheckCa(string certificatePem, CertificateKey? key, DateTimeOffset now)
     {
         if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
         {
@@ -89,7 +89,7 @@ internal static class CertificateChecks
         CertificateFinding?[] findings =
         [
             // CheckSignatureFrom: ConstraintViolationError
-            !extensions.IsAuthority ? new("CertificateNotCA", "it is not a certificate authority")
+            !extensions.IsCa ? new("CertificateNotCA", "it is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
                     ? new("CertificateNotCA", "its key usage does not allow it to sign certificates")
                 : null,
@@ -118,9 +118,9 @@ internal static class CertificateChecks
 
     /// <summary>What to know before leaves are made with a CA that is right as such, in words. kubeadm makes leaves that outlive their CA
     /// (with a warning at most); they stop working when the CA ends.</summary>
-    public static IReadOnlyList<string> AuthorityWarnings(EtcdCertificate authority, TimeSpan leafValidity, DateTimeOffset now)
-        => now + leafValidity > authority.NotAfter
-            ? [$"The certificate authority {authority.Path} ends {Time(authority.NotAfter)}, before the certificates it signs now "
+    public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
+        => now + leafValidity > ca.NotAfter
+            ? [$"The certificate authority {ca.Path} ends {Time(ca.NotAfter)}, before the certificates it signs now "
                 + $"({Time(now + leafValidity)}); they stop working with it."]
             : [];
 
@@ -135,13 +135,13 @@ internal static class CertificateChecks
 
     /// <summary>Why leaves of these profiles would be refused although the CA signed them, in words; null when they would not.</summary>
     public static string? WhyNotToSign(string authorityPem, IEnumerable<CertificateProfile> profiles)
-        => CertificateDocument.TryRead(authorityPem, out _) is { } authority
-            ? Forbidden(authority, profiles.SelectMany(p => p.AlternativeNames)) : null;
+        => CertificateDocument.TryRead(authorityPem, out _) is { } ca
+            ? Forbidden(ca, profiles.SelectMany(p => p.AlternativeNames)) : null;
 
-    private static string? Forbidden(CertificateDocument authority, IEnumerable<AlternativeName> names)
+    private static string? Forbidden(CertificateDocument ca, IEnumerable<AlternativeName> names)
     {
         AlternativeName[] forbidden =
-            [.. names.Distinct().Where(name => authority.Extensions.NameConstraints?.Forbids(name) == true)];
+            [.. names.Distinct().Where(name => ca.Extensions.NameConstraints?.Forbids(name) == true)];
         return forbidden.Length == 0 ? null
             : $"the CA's name constraints do not allow it to sign for {string.Join<AlternativeName>(", ", forbidden)}";
     }
@@ -165,10 +165,10 @@ internal static class CertificateChecks
     internal static string? WhyNotSignedBy(CertificateDocument certificate, string authorityPem)
     {
         string? first = null;
-        foreach (CertificateDocument? authority in CertificateDocument.ReadAll(authorityPem))
+        foreach (CertificateDocument? ca in CertificateDocument.ReadAll(authorityPem))
         {
-            string? reason = authority is null ? "the CA's certificate is damaged"
-                : certificate.WhyNotSignedBy(authority) ?? Forbidden(authority, certificate.Extensions.AlternativeNames);
+            string? reason = ca is null ? "the CA's certificate is damaged"
+                : certificate.WhyNotSignedBy(ca) ?? Forbidden(ca, certificate.Extensions.AlternativeNames);
             if (reason is null)
             {
                 return null;
@@ -182,13 +182,13 @@ internal static class CertificateChecks
 
     private static string? WrongKey(CertificateDocument certificate, CertificateKey? key)
         => key is null ? "the key is missing"
-            : key.Problem ?? (key == CertificateKey.NotLookedAt || certificate.BelongsTo(key.PublicKeyInfo) ? null
+            : key.Problem ?? (key == CertificateKey.NotInspected || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : "the key belongs to another certificate");
 
     private static string? WrongAlgorithm(CertificateDocument certificate, EtcdKeyAlgorithm? expected)
-        => expected is { } wanted
-            ? certificate.KeyAlgorithm == wanted ? null
-                : $"key algorithm is {certificate.KeyAlgorithmName}, the topology asks for {wanted.KubeadmName()}"
+        => expected is { } desired
+            ? certificate.KeyAlgorithm == desired ? null
+                : $"key algorithm is {certificate.KeyAlgorithmName}, the topology asks for {desired.KubeadmName()}"
             : certificate.IsForeign || certificate.IsWeak ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
             : null;
 }

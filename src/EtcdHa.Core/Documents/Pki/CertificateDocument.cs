@@ -125,19 +125,19 @@ internal sealed class CertificateDocument
     public bool BelongsTo(ReadOnlySpan<byte> publicKeyInfo) => _publicKeyInfo is not null && publicKeyInfo.SequenceEqual(_publicKeyInfo);
 
     /// <summary>Why this certificate is not signed by a CA, in words; null when it is. Looks at name and signature, not at times.</summary>
-    public string? WhyNotSignedBy(CertificateDocument authority)
+    public string? WhyNotSignedBy(CertificateDocument ca)
     {
-        if (!IssuerName.AsSpan().SequenceEqual(authority.SubjectName))
+        if (!IssuerName.AsSpan().SequenceEqual(ca.SubjectName))
         {
-            return $"issued by '{Issuer}', not by the CA '{authority.Subject}'";
+            return $"issued by '{Issuer}', not by the CA '{ca.Subject}'";
         }
 
-        using AsymmetricAlgorithm? key = authority.PublicKey();
-        return key is null ? $"the CA's key algorithm {authority.KeyAlgorithmName} is neither RSA nor ECDSA"
+        using AsymmetricAlgorithm? key = ca.PublicKey();
+        return key is null ? $"the CA's key algorithm {ca.KeyAlgorithmName} is neither RSA nor ECDSA"
             : SignatureAlgorithms.Verify(key, _signatureAlgorithm, _signedPart, _signature) switch
             {
                 true => null,
-                false => $"signed by another CA that is also called '{authority.Subject}'",
+                false => $"signed by another CA that is also called '{ca.Subject}'",
                 null => $"signature algorithm {AlgorithmNames.Of(_signatureAlgorithm)} is not accepted by etcd",
             };
     }

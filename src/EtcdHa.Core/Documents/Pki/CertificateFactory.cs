@@ -11,7 +11,7 @@ internal static class CertificateFactory
     /// <param name="validity">Time from <paramref name="now"/> to the end of validity; kubeadm's default is 87600 h.</param>
     /// <param name="rules">What kubeadm of the version does; null: the newest.</param>
     /// <param name="newKey">Gives its key; null: it is made here.</param>
-    public static PemWithKey CreateAuthority(
+    public static PemWithKey CreateCa(
         EtcdKeyAlgorithm algorithm, DateTimeOffset now, TimeSpan validity, KubeadmCertificateRules? rules = null,
         Func<EtcdKeyAlgorithm, PrivateKey>? newKey = null)
     {
@@ -19,10 +19,10 @@ internal static class CertificateFactory
         using PrivateKey key = (newKey ?? PrivateKey.Generate)(algorithm);
         CertificateWriter content = new()
         {
-            Profile = KubeadmCertificates.AuthorityOf(rules),
-            IsAuthority = true,
-            SerialNumber = rules.AuthoritySerialIsRandom ? NewSerialNumber() : 0,
-            NotBefore = now - rules.AuthorityBackdating,
+            Profile = KubeadmCertificates.CaOf(rules),
+            IsCa = true,
+            SerialNumber = rules.CaSerialIsRandom ? NewSerialNumber() : 0,
+            NotBefore = now - rules.CaBackdating,
             NotAfter = now + validity,
             PublicKeyInfo = key.PublicKeyInfo,
             HasBasicConstraints = true,
@@ -37,19 +37,19 @@ internal static class CertificateFactory
     /// <param name="rules">What kubeadm of the version does; null: the newest.</param>
     public static PemWithKey CreateLeaf(
         CertificateProfile profile,
-        IssuingAuthority authority,
+        IssuingCa ca,
         EtcdKeyAlgorithm algorithm,
         DateTimeOffset now,
         TimeSpan validity,
         KubeadmCertificateRules? rules = null)
     {
         using PrivateKey key = PrivateKey.Generate(algorithm);
-        return CreateLeaf(profile, authority, key, now, validity, rules ?? KubeadmCertificateRules.Newest);
+        return CreateLeaf(profile, ca, key, now, validity, rules ?? KubeadmCertificateRules.Newest);
     }
 
     internal static PemWithKey CreateLeaf(
         CertificateProfile profile,
-        IssuingAuthority authority,
+        IssuingCa ca,
         PrivateKey key,
         DateTimeOffset now,
         TimeSpan validity,
@@ -58,16 +58,16 @@ internal static class CertificateFactory
         CertificateWriter content = new()
         {
             Profile = profile,
-            IsAuthority = false,
+            IsCa = false,
             SerialNumber = NewSerialNumber(),
-            NotBefore = rules.LeafBackdating is { } backdating ? now - backdating : authority.Certificate.NotBefore,
+            NotBefore = rules.LeafBackdating is { } backdating ? now - backdating : ca.Certificate.NotBefore,
             NotAfter = now + validity,
             PublicKeyInfo = key.PublicKeyInfo,
             HasBasicConstraints = rules.LeafHasBasicConstraints,
-            Issuer = authority.Certificate.SubjectName,
-            AuthorityKeyIdentifier = authority.Certificate.SubjectKeyIdentifier,
+            Issuer = ca.Certificate.SubjectName,
+            AuthorityKeyIdentifier = ca.Certificate.SubjectKeyIdentifier,
         };
-        return Issue(content, key, authority.Key);
+        return Issue(content, key, ca.Key);
     }
 
     /// <summary>Makes a certificate request for a key, for a CA whose key is elsewhere.</summary>

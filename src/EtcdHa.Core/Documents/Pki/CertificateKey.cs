@@ -11,7 +11,7 @@ internal sealed class CertificateKey
     }
 
     /// <summary>Stands for a key that was not looked at: whether it belongs to the certificate is judged elsewhere.</summary>
-    public static CertificateKey NotLookedAt { get; } = new(null, null);
+    public static CertificateKey NotInspected { get; } = new(null, null);
 
     /// <summary>SubjectPublicKeyInfo, DER; null when the key cannot be read.</summary>
     internal byte[]? PublicKeyInfo { get; }

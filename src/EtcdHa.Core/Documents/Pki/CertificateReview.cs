@@ -21,13 +21,13 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         }
 
         CertificateDocument[] chain = [.. CertificateDocument.ReadAll(pem).OfType<CertificateDocument>()];
-        CertificateDocument? authority = authorityPem is null ? null : AuthorityOf(chain, authorityPem);
-        bool isOfAnotherCa = authorityPem is not null && authority is null;
+        CertificateDocument? ca = authorityPem is null ? null : CaOf(chain, authorityPem);
+        bool isOfAnotherCa = authorityPem is not null && ca is null;
         return place with
         {
             Subject = certificate.Subject,
             Issuer = certificate.Issuer,
-            AuthoritySha256 = authority?.Sha256,
+            AuthoritySha256 = ca?.Sha256,
             SerialNumber = certificate.SerialNumber,
             NotBefore = certificate.NotBefore,
             NotAfter = certificate.NotAfter,
@@ -39,16 +39,16 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             CertificateCount = chain.Length,
             Findings =
             [
-                .. OfTime(certificate, authority),
+                .. OfTime(certificate, ca),
                 .. isOfAnotherCa
                     ? [new(EtcdCertificateState.WrongCa, CertificateChecks.WhyNotSignedBy(certificate, authorityPem!)!)]
                     : Array.Empty<EtcdCertificateFinding>(),
-                .. place.Name == KubeadmCertificates.AuthorityName ? OfAuthority(chain) : OfNames(certificate, profile),
+                .. place.Name == KubeadmCertificates.CaName ? OfCa(chain) : OfNames(certificate, profile),
             ],
         };
     }
 
-    private IEnumerable<EtcdCertificateFinding> OfTime(CertificateDocument certificate, CertificateDocument? authority)
+    private IEnumerable<EtcdCertificateFinding> OfTime(CertificateDocument certificate, CertificateDocument? ca)
     {
         if (now > certificate.NotAfter)
         {
@@ -64,22 +64,22 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             yield return new(EtcdCertificateState.NotYetValid, $"not valid before {CertificateChecks.Time(certificate.NotBefore)}");
         }
 
-        if (authority?.NotAfter < certificate.NotAfter)
+        if (ca?.NotAfter < certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.CaEndsFirst, $"its CA ends before it, {CertificateChecks.Time(authority.NotAfter)}");
+            yield return new(EtcdCertificateState.CaEndsFirst, $"its CA ends before it, {CertificateChecks.Time(ca.NotAfter)}");
         }
     }
 
-    private static IEnumerable<EtcdCertificateFinding> OfAuthority(CertificateDocument[] authorities)
+    private static IEnumerable<EtcdCertificateFinding> OfCa(CertificateDocument[] cas)
     {
-        if (!authorities[0].Extensions.IsAuthority)
+        if (!cas[0].Extensions.IsCa)
         {
             yield return new(EtcdCertificateState.WrongCa, "it is not a certificate authority");
         }
 
-        if (authorities.Length > 1)
+        if (cas.Length > 1)
         {
-            yield return new(EtcdCertificateState.BundleLeftover, $"{authorities.Length} CAs are trusted");
+            yield return new(EtcdCertificateState.BundleLeftover, $"{cas.Length} CAs are trusted");
         }
     }
 
@@ -89,12 +89,12 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         return missing.Length == 0 ? [] : [new(EtcdCertificateState.SanMissing, $"SAN missing: {missing}")];
     }
 
-    private static CertificateDocument? AuthorityOf(CertificateDocument[] chain, string authorityPem)
+    private static CertificateDocument? CaOf(CertificateDocument[] chain, string authorityPem)
     {
-        CertificateDocument[] authorities = [.. CertificateDocument.ReadAll(authorityPem).OfType<CertificateDocument>()];
+        CertificateDocument[] cas = [.. CertificateDocument.ReadAll(authorityPem).OfType<CertificateDocument>()];
         for (int i = 0; i < chain.Length; i++)
         {
-            if (Array.Find(authorities, authority => chain[i].WhyNotSignedBy(authority) is null) is { } found)
+            if (Array.Find(cas, ca => chain[i].WhyNotSignedBy(ca) is null) is { } found)
             {
                 return found;
             }

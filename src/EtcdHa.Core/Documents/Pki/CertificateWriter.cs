@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Documents.Pki;
 internal sealed class CertificateWriter
 {
     public required CertificateProfile Profile { get; init; }
-    public required bool IsAuthority { get; init; }
+    public required bool IsCa { get; init; }
 
     /// <summary>Positive; 0 for a CA as kubeadm made it before 1.28.</summary>
     public required long SerialNumber { get; init; }
@@ -67,11 +67,11 @@ internal sealed class CertificateWriter
     // The order is Go's: key usage, extended key usage, basic constraints, key identifiers, SANs.
     private void WriteExtensions(AsnWriter writer, byte[] subject)
     {
-        CertificateExtensions.WriteKeyUsage(writer, IsAuthority);
+        CertificateExtensions.WriteKeyUsage(writer, IsCa);
         CertificateExtensions.WriteExtendedKeyUsage(writer, Profile);
         if (HasBasicConstraints)
         {
-            CertificateExtensions.WriteBasicConstraints(writer, IsAuthority);
+            CertificateExtensions.WriteBasicConstraints(writer, IsCa);
         }
 
         if (SubjectKeyIdentifier is not null)

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// <summary>What the extensions of a certificate, or those a request asks for, say.</summary>
 internal sealed record ExtensionValues
 {
-    public bool IsAuthority { get; private init; }
+    public bool IsCa { get; private init; }
 
     /// <summary>Null when the extension is absent, which allows every usage.</summary>
     public X509KeyUsageFlags? KeyUsages { get; private init; }
@@ -39,7 +39,7 @@ internal sealed record ExtensionValues
             values = extension.Oid?.Value switch
             {
                 Oids.BasicConstraints
-                    => values with { IsAuthority = new X509BasicConstraintsExtension(extension, extension.Critical).CertificateAuthority },
+                    => values with { IsCa = new X509BasicConstraintsExtension(extension, extension.Critical).CertificateAuthority },
                 Oids.KeyUsage => values with { KeyUsages = new X509KeyUsageExtension(extension, extension.Critical).KeyUsages },
                 Oids.ExtendedKeyUsage => values with { ExtendedKeyUsages = ExtendedKeyUsagesOf(extension) },
                 Oids.SubjectKeyIdentifier when !extension.Critical

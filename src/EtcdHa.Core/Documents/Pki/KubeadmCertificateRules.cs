@@ -22,15 +22,15 @@ internal sealed record KubeadmCertificateRules
     public required string? ClientOrganization { get; init; }
 
     /// <summary>Whether the CA has its own name as a DNS SAN: since 1.22 (kubernetes/kubernetes#100324).</summary>
-    public required bool AuthorityNamesItself { get; init; }
+    public required bool CaNamesItself { get; init; }
 
     /// <summary>Whether the CA's serial number is random: since 1.28 and the patches of July 2023, 1.25.12, 1.26.7 and 1.27.4
     /// (kubernetes/kubernetes#117791, #118972, #118970, #118969). Before, it is 0.</summary>
-    public required bool AuthoritySerialIsRandom { get; init; }
+    public required bool CaSerialIsRandom { get; init; }
 
     /// <summary>How long before it is made the CA begins to be valid: 5 minutes since 1.28 and the patches of August 2023, 1.25.13, 1.26.8
     /// and 1.27.5 (kubernetes/kubernetes#118922, #119115, #119114, #119113). Before, zero.</summary>
-    public required TimeSpan AuthorityBackdating { get; init; }
+    public required TimeSpan CaBackdating { get; init; }
 
     /// <summary>How long before it is made a leaf begins to be valid: 5 minutes since 1.31 (kubernetes/kubernetes#124652). Null before: a
     /// leaf begins with its CA, however long ago that is.</summary>
@@ -53,9 +53,9 @@ internal sealed record KubeadmCertificateRules
     public static KubeadmCertificateRules Of(KubernetesVersion version) => new()
     {
         ClientOrganization = version.IsSince(29) ? null : Masters,
-        AuthorityNamesItself = version.IsSince(22),
-        AuthoritySerialIsRandom = IsSince(version, 28, (25, 12), (26, 7), (27, 4)),
-        AuthorityBackdating = IsSince(version, 28, (25, 13), (26, 8), (27, 5)) ? ClockSkew : TimeSpan.Zero,
+        CaNamesItself = version.IsSince(22),
+        CaSerialIsRandom = IsSince(version, 28, (25, 12), (26, 7), (27, 4)),
+        CaBackdating = IsSince(version, 28, (25, 13), (26, 8), (27, 5)) ? ClockSkew : TimeSpan.Zero,
         LeafBackdating = version.IsSince(31) ? ClockSkew : null,
         LeafHasBasicConstraints = version.IsSince(21),
         SansAreCanonical = version.IsSince(19),

@@ -7,13 +7,13 @@ namespace EtcdHa.Core.Documents.Pki;
 /// <c>util/pkiutil</c>; what differs between versions is in <see cref="KubeadmCertificateRules"/>.</summary>
 internal static class KubeadmCertificates
 {
-    public const string AuthorityName = "etcd/ca";
+    public const string CaName = "etcd/ca";
 
     /// <summary>The CA's certificate relative to the certificates directory.</summary>
-    public const string AuthorityCertificateFile = AuthorityName + ".crt";
+    public const string CaCertificateFile = CaName + ".crt";
 
     /// <summary>The CA's key relative to the certificates directory.</summary>
-    public const string AuthorityKeyFile = AuthorityName + ".key";
+    public const string CaKeyFile = CaName + ".key";
 
     /// <summary>Base name of the certificate etcd serves clients with.</summary>
     public const string ServerName = "etcd/server";
@@ -30,13 +30,13 @@ internal static class KubeadmCertificates
     /// <summary>Base names of the certificates that etcd takes for a client's. The first is there wherever kubeadm made them.</summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 
-    private const string AuthorityCommonName = "etcd-ca";
+    private const string CaCommonName = "etcd-ca";
 
     /// <summary>The CA: subject and, since 1.22, one DNS SAN <c>etcd-ca</c>, no extended key usage.</summary>
-    public static CertificateProfile AuthorityOf(KubeadmCertificateRules rules)
+    public static CertificateProfile CaOf(KubeadmCertificateRules rules)
     {
-        string[] names = rules.AuthorityNamesItself ? [AuthorityCommonName] : [];
-        return new(AuthorityName, AuthorityCommonName, names, [], ServerAuth: false, ClientAuth: false);
+        string[] names = rules.CaNamesItself ? [CaCommonName] : [];
+        return new(CaName, CaCommonName, names, [], ServerAuth: false, ClientAuth: false);
     }
 
     /// <summary>Base names of the four leaf certificates, in kubeadm's order.</summary>
@@ -65,9 +65,9 @@ internal static class KubeadmCertificates
 
     /// <summary>The files below the certificates directory of a member's host, in the order of the documented page's lists.</summary>
     public static IReadOnlyList<string> FilesOf(bool includeCaKey)
-        => [.. LeafNames.Append(AuthorityName).Order(StringComparer.Ordinal)
+        => [.. LeafNames.Append(CaName).Order(StringComparer.Ordinal)
             .SelectMany(name => new[] { name + ".crt", name + ".key" })
-            .Where(file => includeCaKey || file != AuthorityKeyFile)];
+            .Where(file => includeCaKey || file != CaKeyFile)];
 
     private static CertificateProfile Client(string name, string commonName, KubeadmCertificateRules rules)
         => new(name, commonName, [], [], ServerAuth: false, ClientAuth: true) { Organization = rules.ClientOrganization };

@@ -21,9 +21,9 @@ internal static class ProfileComparison
         }
 
         IReadOnlyList<string> usages = extensions.ExtendedKeyUsageNames;
-        var wanted = profile.ExtendedKeyUsages.ToHashSet(StringComparer.Ordinal);
-        bool isEnough = usages.Count == 0 || usages.Contains(Oids.AnyExtendedKeyUsage) || wanted.IsSubsetOf(usages);
-        if (isStrict ? !wanted.SetEquals(usages) : !isEnough)
+        var desired = profile.ExtendedKeyUsages.ToHashSet(StringComparer.Ordinal);
+        bool isEnough = usages.Count == 0 || usages.Contains(Oids.AnyExtendedKeyUsage) || desired.IsSubsetOf(usages);
+        if (isStrict ? !desired.SetEquals(usages) : !isEnough)
         {
             string found = usages.Count == 0 ? "absent" : string.Join(", ", usages);
             yield return $"extended key usage is {found}, not {string.Join(", ", profile.ExtendedKeyUsages)}";

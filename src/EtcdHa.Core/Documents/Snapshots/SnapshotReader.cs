@@ -9,7 +9,7 @@ internal static class SnapshotReader
     /// <param name="path">Its path, absolute.</param>
     public static EtcdSnapshot Read(Stream snapshot, string path, CancellationToken cancellationToken)
     {
-        (string sha256, EtcdSnapshotFinding? finding) = SnapshotSeal.Check(snapshot, cancellationToken);
+        (string sha256, EtcdSnapshotFinding? finding) = SnapshotChecksum.Check(snapshot, cancellationToken);
         var read = new EtcdSnapshot { Path = path, Length = snapshot.Length, Sha256 = sha256, Findings = finding is null ? [] : [finding] };
         try
         {

@@ -10,23 +10,23 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
     /// <summary>In what two manifests differ that can be named; other differences of theirs are not told.</summary>
     /// <returns>The differences; null when the found one is no manifest of a pod with a command.</returns>
     public static IReadOnlyList<ManifestDifference>? Between(string expected, string actual)
-        => Read(actual) is { } found && Read(expected) is { } wanted
+        => Read(actual) is { } found && Read(expected) is { } desired
             ?
             [
-                .. wanted.Image == found.Image ? [] : new[] { new ManifestDifference(Image, wanted.Image, found.Image) },
-                .. OfFlags(wanted.Command, found.Command),
+                .. desired.Image == found.Image ? [] : new[] { new ManifestDifference(Image, desired.Image, found.Image) },
+                .. OfFlags(desired.Command, found.Command),
             ]
             : null;
 
     /// <summary>In what the flags of two commands differ. Of a flag that stands several times all values count.</summary>
     public static IReadOnlyList<ManifestDifference> OfFlags(IEnumerable<string> expected, IEnumerable<string> actual)
     {
-        Dictionary<string, string> wanted = Flags(expected);
+        Dictionary<string, string> desired = Flags(expected);
         Dictionary<string, string> found = Flags(actual);
         return
         [
-            .. wanted.Keys.Union(found.Keys).Order(StringComparer.Ordinal)
-                .Select(name => new ManifestDifference(name, wanted.GetValueOrDefault(name), found.GetValueOrDefault(name)))
+            .. desired.Keys.Union(found.Keys).Order(StringComparer.Ordinal)
+                .Select(name => new ManifestDifference(name, desired.GetValueOrDefault(name), found.GetValueOrDefault(name)))
                 .Where(d => d.Expected != d.Actual),
         ];
     }

@@ -19,10 +19,10 @@ internal static class ManifestImport
     /// from the first that says it.</param>
     /// <exception cref="EtcdTopologyException"><c>KubeadmConfigNotTopology</c> and others of <see cref="KubeadmConfigImport"/>: the cluster
     /// has what no topology can say.</exception>
-    public static ValidatedTopology Read(IReadOnlyList<FoundMember> members, FoundSettings settings)
+    public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
     {
-        FoundPod[] pods =
-            [.. members.Select(m => FoundPod.Read(m.Manifest) ?? throw Unsayable(m, "manifest", "", "a pod that runs etcd"))];
+        ObservedPod[] pods =
+            [.. members.Select(m => ObservedPod.Read(m.Manifest) ?? throw Unsayable(m, "manifest", "", "a pod that runs etcd"))];
         (string repository, string tag) = ImageOf(members[0], pods[0]);
         (string Name, string Url)[] cluster = Cluster(members, pods);
         string[] shared = [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
@@ -62,7 +62,7 @@ internal static class ManifestImport
         return read with { Warnings = [.. found.SelectMany(f => f.Losses), .. read.Warnings] };
     }
 
-    private static string Written(EtcdTopology topology, FoundMember member)
+    private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
     // The lines that only one of the manifests has. The order of different flags does not count.
@@ -75,7 +75,7 @@ internal static class ManifestImport
     }
 
     // Every kubeadm that installs the image, else the newest of each minor; and those that the hosts speak of.
-    private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, FoundSettings settings)
+    private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
         {
@@ -94,11 +94,11 @@ internal static class ManifestImport
                select (new KubernetesVersion(1, v.Release.Minor, v.Patch), api);
     }
 
-    private static IEnumerable<string> Apis(KubernetesRelease release, FoundSettings settings)
+    private static IEnumerable<string> Apis(KubernetesRelease release, ObservedSettings settings)
         => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
 
     // Up to v1beta3 a configuration has no field for algorithm and validity.
-    private static KubeadmEtcdConfig Common(FoundSettings settings, KubernetesVersion version, string api)
+    private static KubeadmEtcdConfig Common(ObservedSettings settings, KubernetesVersion version, string api)
     {
         var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
         return !config.HasLists ? config : config with
@@ -109,7 +109,7 @@ internal static class ManifestImport
         };
     }
 
-    private static (string Repository, string Tag) ImageOf(FoundMember member, FoundPod pod)
+    private static (string Repository, string Tag) ImageOf(ObservedMember member, ObservedPod pod)
     {
         int name = pod.Image?.LastIndexOf(ImageName, StringComparison.Ordinal) ?? -1;
         return name > 0 && !pod.Image!.Contains('@', StringComparison.Ordinal)
@@ -118,7 +118,7 @@ internal static class ManifestImport
     }
 
     // As etcd knows them, in the order of a manifest that knows all: a cluster that grew has others in each.
-    private static (string Name, string Url)[] Cluster(IReadOnlyList<FoundMember> members, FoundPod[] pods)
+    private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
             .MaxBy(cluster => cluster.Length)!;
@@ -128,16 +128,16 @@ internal static class ManifestImport
             => Array.FindIndex(order, entry => entry.EndsWith("=" + url, StringComparison.Ordinal)) is var i and >= 0 ? i : order.Length;
     }
 
-    private static EtcdTopologyException Unsayable(FoundMember member, string what, string found, string wanted)
-        => new("KubeadmConfigNotTopology", member.Source, what, found, wanted);
+    private static EtcdTopologyException Unsayable(ObservedMember member, string what, string found, string desired)
+        => new("KubeadmConfigNotTopology", member.Source, what, found, desired);
 
     private sealed record Candidate(ValidatedTopology Topology, int Distance, bool IsDefaultTag, KubernetesVersion Version)
     {
         public required bool HasSameFlagOrder { get; init; }
 
-        public bool IsBetterThan(Candidate other, FoundSettings settings) => Rank(settings).CompareTo(other.Rank(settings)) > 0;
+        public bool IsBetterThan(Candidate other, ObservedSettings settings) => Rank(settings).CompareTo(other.Rank(settings)) > 0;
 
-        private (int, bool, bool, bool, bool, bool, int, int) Rank(FoundSettings settings) => (
+        private (int, bool, bool, bool, bool, bool, int, int) Rank(ObservedSettings settings) => (
             -Distance,
             settings.ConfiguredVersion == Version.ToString(),
             IsDefaultTag,
@@ -150,7 +150,7 @@ internal static class ManifestImport
 
     /// <summary>A member as a kubeadm configuration would have it.</summary>
     /// <param name="SharedNames">What stands in every member's certificates.</param>
-    private sealed record Found(FoundMember Member, FoundPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
+    private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
         public IEnumerable<string> Losses => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
             $"{Member.Source}: etcd has its settings from {f.Value}. Who the member is and where it listens was taken over; what else the "
@@ -184,7 +184,7 @@ internal static class ManifestImport
             };
         }
 
-        private static string? Said(FoundMember member, FoundPod pod, string flag)
+        private static string? Said(ObservedMember member, ObservedPod pod, string flag)
             => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag];
 
         private string? DataDirectory()

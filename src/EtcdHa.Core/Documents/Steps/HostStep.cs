@@ -33,7 +33,7 @@ internal enum StepEffect
     RestartsEtcd,
 
     /// <summary>Its peers and clients are no longer trusted once it restarts, nor it by them.</summary>
-    ReplacesAuthority,
+    ReplacesCa,
 }
 
 /// <summary>A directory is there.</summary>

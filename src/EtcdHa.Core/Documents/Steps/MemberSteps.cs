@@ -56,7 +56,7 @@ internal static class MemberSteps
             // The configuration's directory is by default one of those before it: one step, one row.
             .. directories.DistinctBy(d => d.Path),
             .. files,
-            new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.ProvingArgument(options, settings)),
+            new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),
         ];
     }
 
@@ -75,7 +75,7 @@ internal static class MemberSteps
             new DirectoryStep(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true),
             .. pki.Select(f => File(UnixPath.Join(root, f.RelativePath), f.Content, HostStep.RootOwner, ModeOf(f.RelativePath), root) with
             {
-                Effect = f.RelativePath == KubeadmCertificates.AuthorityCertificateFile ? StepEffect.ReplacesAuthority : StepEffect.None,
+                Effect = f.RelativePath == KubeadmCertificates.CaCertificateFile ? StepEffect.ReplacesCa : StepEffect.None,
             }),
         ];
     }

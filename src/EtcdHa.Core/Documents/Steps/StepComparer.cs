@@ -97,6 +97,6 @@ internal static class StepComparer
         return new StepChange(step, path, owner, change, reason) { Difference = difference };
     }
 
-    private static EtcdHostException Blocked(HostState state, string path, string wanted)
-        => new("HostPathBlocked", state.Host, path, wanted) { Subject = path };
+    private static EtcdHostException Blocked(HostState state, string path, string desired)
+        => new("HostPathBlocked", state.Host, path, desired) { Subject = path };
 }

@@ -17,13 +17,13 @@ internal static partial class TextDiff
     public static string Unified(string before, string after)
     {
         string[] old = Lines(before);
-        string[] wanted = Lines(after);
-        if ((long)old.Length * wanted.Length > MostCells)
+        string[] desired = Lines(after);
+        if ((long)old.Length * desired.Length > MostCells)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"(too long to compare: {old.Length} lines, {wanted.Length} lines wanted)");
+            return string.Create(CultureInfo.InvariantCulture, $"(too long to compare: {old.Length} lines, {desired.Length} lines wanted)");
         }
 
-        Edit[] edits = [.. Edits(old, wanted)];
+        Edit[] edits = [.. Edits(old, desired)];
         var text = new StringBuilder();
         foreach ((int start, int end) in Hunks(edits))
         {
@@ -47,33 +47,33 @@ internal static partial class TextDiff
         return lines[^1].Length == 0 ? lines[..^1] : lines;
     }
 
-    private static IEnumerable<Edit> Edits(string[] old, string[] wanted)
+    private static IEnumerable<Edit> Edits(string[] old, string[] desired)
     {
         // Length of the longest common subsequence of what is left from each pair of lines on.
-        int[,] common = new int[old.Length + 1, wanted.Length + 1];
+        int[,] common = new int[old.Length + 1, desired.Length + 1];
         for (int i = old.Length - 1; i >= 0; i--)
         {
-            for (int j = wanted.Length - 1; j >= 0; j--)
+            for (int j = desired.Length - 1; j >= 0; j--)
             {
-                common[i, j] = old[i] == wanted[j] ? common[i + 1, j + 1] + 1 : Math.Max(common[i + 1, j], common[i, j + 1]);
+                common[i, j] = old[i] == desired[j] ? common[i + 1, j + 1] + 1 : Math.Max(common[i + 1, j], common[i, j + 1]);
             }
         }
 
         int a = 0;
         int b = 0;
-        while (a < old.Length || b < wanted.Length)
+        while (a < old.Length || b < desired.Length)
         {
-            if (a < old.Length && b < wanted.Length && old[a] == wanted[b])
+            if (a < old.Length && b < desired.Length && old[a] == desired[b])
             {
                 yield return new Edit(' ', old[a], a++, b++);
             }
-            else if (b == wanted.Length || (a < old.Length && common[a + 1, b] >= common[a, b + 1]))
+            else if (b == desired.Length || (a < old.Length && common[a + 1, b] >= common[a, b + 1]))
             {
                 yield return new Edit('-', old[a], a++, b);
             }
             else
             {
-                yield return new Edit('+', wanted[b], a, b++);
+                yield return new Edit('+', desired[b], a, b++);
             }
         }
     }

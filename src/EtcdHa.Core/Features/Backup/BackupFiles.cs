@@ -69,17 +69,17 @@ internal sealed class BackupFiles(string snapshotPath)
 
     /// <summary>Writes what belongs beside a snapshot.</summary>
     /// <param name="folder">Where; it becomes <see cref="Folder"/>.</param>
-    /// <param name="authority">The CA's certificate; null: no host told it.</param>
+    /// <param name="ca">The CA's certificate; null: no host told it.</param>
     /// <param name="manifests">Texts by member.</param>
     /// <exception cref="EtcdStagingException">It cannot be written.</exception>
-    public static void Describe(string folder, EtcdBackup backup, string? authority, IReadOnlyDictionary<string, string> manifests)
+    public static void Describe(string folder, EtcdBackup backup, string? ca, IReadOnlyDictionary<string, string> manifests)
     {
         var files = new StagingFiles(folder);
         WriteRecord(folder, backup);
         files.WriteText(TopologyIn(folder), TopologyFile.Write(backup.Topology!));
-        if (authority is not null)
+        if (ca is not null)
         {
-            files.WriteText(AuthorityIn(folder), authority);
+            files.WriteText(CaIn(folder), ca);
         }
 
         foreach ((string member, string manifest) in manifests)
@@ -100,7 +100,7 @@ internal sealed class BackupFiles(string snapshotPath)
         EtcdTopology? topology = ReadTopology();
         string[] expected =
         [
-            TopologyIn(Folder), AuthorityIn(Folder),
+            TopologyIn(Folder), CaIn(Folder),
             .. topology is null ? [] : topology.Members.Select(m => ManifestIn(Folder, m.Name)),
         ];
         long length = new FileInfo(path).Length;
@@ -130,7 +130,7 @@ internal sealed class BackupFiles(string snapshotPath)
     /// <summary>Whether a backup's data is still what etcd wrote. An encrypted backup must have its recorded hash; without a recorded hash
     /// it cannot be verified.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
-    public static bool IsWhole(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
+    public static bool IsComplete(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
     {
         if (backup.IsEncrypted)
         {
@@ -191,7 +191,7 @@ internal sealed class BackupFiles(string snapshotPath)
 
     private static string RecordIn(string folder) => Path.Combine(folder, "backup.json");
     private static string TopologyIn(string folder) => Path.Combine(folder, "topology.yaml");
-    private static string AuthorityIn(string folder) => Path.Combine(folder, "ca.crt");
+    private static string CaIn(string folder) => Path.Combine(folder, "ca.crt");
     private static string ManifestIn(string folder, string member) => Path.Combine(folder, "manifests", member + ".yaml");
 
     private EtcdBackup? ReadRecord()

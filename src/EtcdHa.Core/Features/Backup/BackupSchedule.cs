@@ -19,7 +19,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
 
     /// <summary>How the backups go: one look at each host, which changes nothing.</summary>
     /// <param name="patience">When it is cancelled, the hosts that have not answered are Unknown.</param>
-    public static async Task<EtcdBackupSchedule> LookAsync(
+    public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
         CancellationToken patience = default)
     {
@@ -30,7 +30,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
             try
             {
                 HostSession session = await hosts.OpenAsync(member, limit.Token);
-                return Row(member, await session.AskAsync(ScheduledBackups.Query(topology, member), limit.Token), now);
+                return Row(member, await session.QueryAsync(ScheduledBackups.Query(topology, member), limit.Token), now);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -60,7 +60,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     public async Task<EtcdTopology> UnregisterAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         var failures = new HostFailures(events);
-        await ClusterLook.ForEachHostAsync(members, throttleLimit, failures.Events, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(members, throttleLimit, failures.Events, async (member, token) =>
         {
             events.Progress(member, "Removing the timer");
             HostSession session = await hosts.OpenAsync(member, token);
@@ -96,7 +96,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
         }
 
         ScheduledBackups?[] found = await Task.WhenAll(
-            members.Select(m => hosts.TryAskAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
+            members.Select(m => hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
 
         // If the hosts differ, take the schedule that deletes the fewest backups.
         EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsOn == true).Select(host => host!.Settings)
@@ -119,7 +119,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
 
         // Only the leader's host takes backups, so the recent ones may be on the host that left.
         using var patience = new CancellationTokenSource(QueryTime);
-        EtcdBackupSchedule status = await LookAsync(current, hosts, TimeProvider.System, cancellationToken, patience.Token);
+        EtcdBackupSchedule status = await ObserveAsync(current, hosts, TimeProvider.System, cancellationToken, patience.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
             EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];
@@ -148,7 +148,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     {
         ConcurrentBag<EtcdMember> changed = [];
         var tools = new StepTools(new OperationLog(events.Verbose, events.Warning));
-        await ClusterLook.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
         {
             events.Progress(member, "Installing the backup timer");
             HostSession session = await hosts.OpenAsync(member, token);
@@ -164,14 +164,14 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
-        await ClusterLook.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
         {
             if ((await RunAsync(member, BackupUnits.RunOnLeader, token)).Answer.Value("ran") is null)
             {
                 followers.Add(member);
             }
         }, cancellationToken);
-        await ClusterLook.ForEachHostAsync(
+        await ParallelHosts.ForEachHostAsync(
             followers, throttleLimit, reported, (member, token) => RunAsync(member, BackupUnits.Run, token), cancellationToken);
 
         async Task<RemoteOutput> RunAsync(EtcdMember member, string script, CancellationToken token)

@@ -29,7 +29,7 @@ internal static class BackupTimerInstaller
         CancellationToken cancellationToken)
     {
         HostQuery<IReadOnlyList<StepChange>> query = Query(topology, member, schedule);
-        HostAnswer answer = await session.AskAsync([query], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([query], cancellationToken);
         IReadOnlyList<StepChange> changes = answer.Of(query);
         StepChange timer = changes[^1];
         if (timer.Change == EtcdChange.Unchanged)

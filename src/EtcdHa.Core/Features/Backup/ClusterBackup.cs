@@ -17,7 +17,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// hosts.</summary>
 /// <param name="sources">The members whose data may be taken.</param>
 internal sealed class ClusterBackup(
-    EtcdTopology topology, IReadOnlyList<EtcdMember> sources, ClusterHosts hosts, IClusterHealth health, int throttleLimit,
+    EtcdTopology topology, IReadOnlyList<EtcdMember> sources, ClusterHosts hosts, IEtcdClusterClient health, int throttleLimit,
     RunEvents events, TimeProvider clock)
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
@@ -34,7 +34,7 @@ internal sealed class ClusterBackup(
             RequireFree(new BackupFiles(path));
         }
 
-        ClusterView view = await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        ClusterView view = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
         EtcdQuorumMember[] order = Order(view);
         return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
     }
@@ -46,13 +46,13 @@ internal sealed class ClusterBackup(
     /// <param name="brought">Given each, the newest first.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdScheduledBackupMissing</c>: no host has any.</exception>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
-    public async Task BringAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
+    public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
     {
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
-        await ClusterLook.ForEachHostAsync(sources, throttleLimit, events, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(sources, throttleLimit, events, async (member, token) =>
         {
             HostSession session = await hosts.OpenAsync(member, token);
-            found.Add((member, await session.AskAsync(ScheduledBackups.Query(topology, member), token)));
+            found.Add((member, await session.QueryAsync(ScheduledBackups.Query(topology, member), token)));
         }, cancellationToken);
 
         // A time may come from a clock that was wrong, or from a member that the others had left behind: a cluster's latest data has the
@@ -77,7 +77,7 @@ internal sealed class ClusterBackup(
         IReadOnlyList<EtcdBackup> there = Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [];
         ClusterView? view = null;
         int good = 0;
-        void Tell(EtcdBackup backup)
+        void Report(EtcdBackup backup)
         {
             good += backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? 1 : 0;
             brought(backup);
@@ -93,7 +93,7 @@ internal sealed class ClusterBackup(
             if (there.FirstOrDefault(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b)) is { } known)
             {
                 events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
-                Tell(known);
+                Report(known);
                 continue;
             }
 
@@ -103,7 +103,7 @@ internal sealed class ClusterBackup(
                     + $"is of the one that its host has now, {current}.");
             }
 
-            view ??= await LookAsync(cancellationToken);
+            view ??= await ObserveAsync(cancellationToken);
             EtcdBackup copy;
             try
             {
@@ -115,18 +115,18 @@ internal sealed class ClusterBackup(
                 continue;
             }
 
-            Tell(copy);
+            Report(copy);
         }
 
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
     // Without any client's certificate left nobody can be asked, and the backups are there all the same.
-    private async Task<ClusterView> LookAsync(CancellationToken cancellationToken)
+    private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+            return await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
         }
         catch (EtcdCertificateException e)
         {
@@ -150,13 +150,13 @@ internal sealed class ClusterBackup(
         try
         {
             StagingFiles.CreatePrivateFolder(part);
-            Task<HostFiles> looking = LookAtHostsAsync(cancellationToken);
+            Task<HostFiles> looking = ObserveHostsAsync(cancellationToken);
             Task<EtcdBackup> saving = save(part);
             await Task.WhenAll(looking, saving);
             (EtcdBackup backup, HostFiles found) = (await saving, await looking);
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
             BackupFiles files = isFile ? new(path) : BackupFiles.NewIn(folder, backup);
-            BackupFiles.Describe(part, backup, found.Authority, found.Manifests);
+            BackupFiles.Describe(part, backup, found.Ca, found.Manifests);
             RequireFree(files);
             Directory.Move(part, files.Folder);
             part = files.Folder;
@@ -215,9 +215,9 @@ internal sealed class ClusterBackup(
 
             try
             {
-                void Tell(long came, long all) => events.Progress(
+                void Report(long came, long all) => events.Progress(
                     member, came < all ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(all)}" : "Checking the snapshot");
-                EtcdSnapshot saved = await SnapshotDownload.SaveAsync(health, topology, member, path, Tell, cancellationToken);
+                EtcdSnapshot saved = await SnapshotDownload.SaveAsync(health, topology, member, path, Report, cancellationToken);
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.LiveProof == EtcdSnapshotProof.Different;
 
@@ -245,11 +245,11 @@ internal sealed class ClusterBackup(
     {
         string path = Path.Combine(folder, SnapshotName);
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        RestoreFile source = await RestoreFile.OfAsync(session, backup.Path, cancellationToken);
-        void Tell(long came) => events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
-        await SnapshotFile.WriteAsync(path, file => source.DownloadAsync(file, Tell, cancellationToken), _ => Task.CompletedTask);
+        RemoteFile source = await RemoteFile.OfAsync(session, backup.Path, cancellationToken);
+        void Report(long came) => events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
+        await SnapshotFile.WriteAsync(path, file => source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);
         events.Progress(member, "Checking the snapshot");
-        EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotProof.Read(path, cancellationToken), cancellationToken);
+        EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
             : throw new EtcdClusterException("EtcdSnapshotDamaged", member, "it does not have the checksum that it has there");
     }
@@ -257,7 +257,7 @@ internal sealed class ClusterBackup(
     private async Task<EtcdSnapshot> CheckAsync(
         ClusterView view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
     {
-        EtcdSnapshot snapshot = await SnapshotProof.CompareAsync(health, view, read, events.Warning, cancellationToken);
+        EtcdSnapshot snapshot = await SnapshotVerifier.CompareAsync(health, view, read, events.Warning, cancellationToken);
         if (snapshot.LiveProof == EtcdSnapshotProof.Different)
         {
             events.Warning($"Members do not have the data of {member}, or not the same: a backup of it does not count as verified.");
@@ -283,22 +283,22 @@ internal sealed class ClusterBackup(
     };
 
     // A host that is down must not keep the data from being saved.
-    private async Task<HostFiles> LookAtHostsAsync(CancellationToken cancellationToken)
+    private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        string authorityPath = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityName + ".crt");
+        string authorityPath = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
         RunEvents told = events with
         {
             HostFailed = (member, error) => events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
         };
-        await ClusterLook.ForEachHostAsync(topology.Members, throttleLimit, told, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(topology.Members, throttleLimit, told, async (member, token) =>
         {
             HostSession session = await hosts.OpenAsync(member, token);
-            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.ManifestPath, authorityPath]);
-            HostAnswer answer = await session.AskAsync([texts, KubeletFacts.Query], token);
-            if (answer.Of(texts).TryGetValue(authorityPath, out string? authority))
+            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, authorityPath]);
+            HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query], token);
+            if (answer.Of(texts).TryGetValue(authorityPath, out string? ca))
             {
-                found.Authority = authority;
+                found.Ca = ca;
             }
 
             if (answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
@@ -327,7 +327,7 @@ internal sealed class ClusterBackup(
 
     private sealed class HostFiles
     {
-        public string? Authority { get; set; }
+        public string? Ca { get; set; }
         public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
         public ConcurrentDictionary<string, EtcdBackupImage> Images { get; } = new(StringComparer.Ordinal);
     }

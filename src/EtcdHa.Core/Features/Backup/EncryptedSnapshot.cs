@@ -33,7 +33,7 @@ internal static class EncryptedSnapshot
             generator.AddKeyTransRecipient("RSA/NONE/OAEPWithSHA256AndMGF1Padding", recipient);
         }
 
-        RequireWhole(path, path, cancellationToken);
+        RequireComplete(path, path, cancellationToken);
         await SnapshotFile.WriteAsync(
             target,
             async file =>
@@ -79,7 +79,7 @@ internal static class EncryptedSnapshot
             },
             part =>
             {
-                RequireWhole(part, path, cancellationToken);
+                RequireComplete(part, path, cancellationToken);
                 return Task.CompletedTask;
             });
     }
@@ -151,7 +151,7 @@ internal static class EncryptedSnapshot
         }
     }
 
-    private static void RequireWhole(string path, string name, CancellationToken cancellationToken)
+    private static void RequireComplete(string path, string name, CancellationToken cancellationToken)
     {
         using FileStream file = File.OpenRead(path);
         if (SnapshotReader.Read(file, path, cancellationToken) is { Integrity: EtcdSnapshotIntegrity.Invalid } snapshot)

@@ -29,9 +29,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     /// <param name="progress">Told the bytes that the host has.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not serve the data, or no etcd runs on
     /// the host.</exception>
-    public async Task<BootedSnapshot> RunAsync(RestoreFile file, bool isSealed, Action<long> progress, CancellationToken cancellationToken)
+    public async Task<BootedSnapshot> RunAsync(RemoteFile file, bool isSealed, Action<long> progress, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdProcess> running = await session.AskAsync(EtcdProcess.Query(topology), cancellationToken);
+        IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
         // Its program runs as root: one that only names the member's directory or has its ports may be anybody's.
         EtcdProcess own = running.FirstOrDefault(p => p.HoldsData) ?? throw NotBooted("none runs there whose program it could be");
         try

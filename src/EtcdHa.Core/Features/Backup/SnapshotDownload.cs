@@ -13,7 +13,7 @@ internal static class SnapshotDownload
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
     public static async Task<EtcdSnapshot> SaveAsync(
-        IClusterHealth health, EtcdTopology topology, EtcdMember member, string path, Action<long, long>? progress,
+        IEtcdClusterClient health, EtcdTopology topology, EtcdMember member, string path, Action<long, long>? progress,
         CancellationToken cancellationToken)
     {
         EtcdSnapshot? saved = null;

@@ -63,7 +63,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
     }
 
     private static Task<bool> IsStaleAsync(ApiServerHost host, string caFile, CancellationToken cancellationToken)
-        => host.Session.AskAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, caFile), cancellationToken);
+        => host.Session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, caFile), cancellationToken);
 
     private Task<EtcdStepResult[]> RestartAsync(ApiServerHost host, CancellationToken cancellationToken)
     {

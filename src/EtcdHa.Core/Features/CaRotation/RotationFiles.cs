@@ -12,25 +12,25 @@ namespace EtcdHa.Core.Features.CaRotation;
 internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder, StagedRotation rotation, OperationLog log)
 {
     /// <summary>The CAs that a member trusts.</summary>
-    public string OfMember { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
+    public string OfMember { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>The CAs by which an API server trusts members.</summary>
     public string OfApiServer { get; } =
-        UnixPath.Join(topology.ControlPlaneCertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
+        UnixPath.Join(topology.ControlPlaneCertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>A file's text; empty when it is not there.</summary>
     public static Task<string> ReadAsync(HostSession session, string path, CancellationToken cancellationToken)
-        => session.AskAsync(TextOf(path), cancellationToken);
+        => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>Whether the CA that goes has ended, by the host's own clock. Before a rotation that is all a member trusts.</summary>
-    public async Task<bool> HasEndedAsync(HostSession session, CancellationToken cancellationToken)
+    public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
         HostQuery<string> trusted = TextOf(OfMember);
         var clock = new HostQuery<long>(
             "date '+now|%s'", answer => long.TryParse(answer.Value("now"), out long now) ? now : throw answer.Unreadable());
-        HostAnswer answer = await session.AskAsync([trusted, clock], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([trusted, clock], cancellationToken);
         CertificateDocument?[] going =
-            [.. CertificateDocument.ReadAll(rotation.LeavingPem is { Length: > 0 } leaving ? leaving : answer.Of(trusted))];
+            [.. CertificateDocument.ReadAll(rotation.OutgoingPem is { Length: > 0 } leaving ? leaving : answer.Of(trusted))];
         return going.Length > 0 && going.All(ca => ca?.NotAfter.ToUnixTimeSeconds() < answer.Of(clock));
     }
 
@@ -38,8 +38,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     /// signed for.</summary>
     public async Task<bool> AreOwnAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
-        string? staged = folder.Files.ReadText(folder.AuthorityCertificatePath);
-        HashSet<string> own = [.. Ids(rotation.LeavingPem), .. Ids(rotation.ComingPem), .. Ids(staged ?? "")];
+        string? staged = folder.Files.ReadText(folder.CaCertificatePath);
+        HashSet<string> own = [.. Ids(rotation.OutgoingPem), .. Ids(rotation.TargetPem), .. Ids(staged ?? "")];
         return own.IsSupersetOf(Ids(await ReadAsync(session, path, cancellationToken)));
     }
 
@@ -48,17 +48,17 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
-        string[] names = [KubeadmCertificates.AuthorityCertificateFile, KubeadmCertificates.AuthorityKeyFile];
+        string[] names = [KubeadmCertificates.CaCertificateFile, KubeadmCertificates.CaKeyFile];
         StagedFile[] files =
         [
-            .. names.Select(name => new StagedFile(name, folder.Files.Read(folder.AuthorityPath(name, ""))))
+            .. names.Select(name => new StagedFile(name, folder.Files.Read(folder.CaPath(name, ""))))
                 .Where(file => file.Content.Length > 0),
         ];
         FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDirectory, files)];
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        IEnumerable<FileStep> wanted = steps.Where(s => !StagedFile.IsKeyPath(s.Path)
+        IEnumerable<FileStep> desired = steps.Where(s => !StagedFile.IsKeyPath(s.Path)
             || (topology.CaKeyHost is null ? state.Paths[s.Path].Kind == PathKind.File : topology.HoldsCaKey(member)));
-        return (state, StepComparer.Compare([.. wanted], state));
+        return (state, StepComparer.Compare([.. desired], state));
     }
 
     /// <summary>Places what differs. An etcd that runs reads it when it starts.</summary>

@@ -7,15 +7,15 @@ internal static class RotationOrder
 
     /// <summary>From the pass that was begun last on: each finds out what of it is done already.</summary>
     /// <param name="begun">The pass begun last; null: no rotation is under way.</param>
-    /// <param name="isBack">True: the rotation is taken back.</param>
+    /// <param name="isRollback">True: the rotation is taken back.</param>
     /// <exception cref="EtcdClusterException"><c>AuthorityPassRefused</c>: it is not the turn of what is asked for.</exception>
-    public static IReadOnlyList<EtcdAuthorityPass> Of(EtcdAuthorityPass? begun, EtcdAuthorityPass asked, bool isBack)
+    public static IReadOnlyList<EtcdAuthorityPass> Of(EtcdAuthorityPass? begun, EtcdAuthorityPass asked, bool isRollback)
     {
         EtcdAuthorityPass first = begun ?? EtcdAuthorityPass.Trust;
-        bool isItsTurn = begun is null ? asked is EtcdAuthorityPass.All or EtcdAuthorityPass.Trust && !isBack
+        bool isItsTurn = begun is null ? asked is EtcdAuthorityPass.All or EtcdAuthorityPass.Trust && !isRollback
             : asked == EtcdAuthorityPass.All || asked == first || asked == first + 1;
         string found = begun is null ? "no rotation is under way" : $"the last pass that was begun is {begun}";
-        return !isItsTurn ? throw new EtcdClusterException("AuthorityPassRefused", isBack ? "Undo" : asked, found)
+        return !isItsTurn ? throw new EtcdClusterException("AuthorityPassRefused", isRollback ? "Undo" : asked, found)
             : asked == EtcdAuthorityPass.All ? All[Array.IndexOf(All, first)..]
             : [asked];
     }

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 internal sealed record RotationSettings
 {
     /// <summary>True: the old CA takes its place again.</summary>
-    public bool IsBack { get; init; }
+    public bool IsRollback { get; init; }
 
     /// <summary>Algorithm of the new CA's key; null: the topology's.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
@@ -18,10 +18,10 @@ internal sealed record RotationSettings
     public int ThrottleLimit { get; init; } = 16;
 
     /// <summary>Time the cluster has to be right before anything begins.</summary>
-    public TimeSpan GreenTime { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan HealthyTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Time a member that serves again has to treat clients as it should.</summary>
-    public TimeSpan ProofTime { get; init; } = TimeSpan.FromSeconds(15);
+    public TimeSpan VerificationTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>Between two tries.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(300);

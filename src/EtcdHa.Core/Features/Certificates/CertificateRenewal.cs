@@ -40,22 +40,22 @@ internal sealed class CertificateRenewal(
     /// <param name="mustSign">False: it does not matter yet whether the CA's key is here.</param>
     /// <returns>One a member; fewer when a host failed: then none should be touched.</returns>
     /// <exception cref="EtcdCertificateException">The CA has expired, cannot be one, or its key is missing.</exception>
-    public async Task<IReadOnlyList<MemberRenewal>> LookAsync(
+    public async Task<IReadOnlyList<MemberRenewal>> ObserveAsync(
         IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, RunEvents events,
         CancellationToken cancellationToken, bool mustSign = true)
     {
-        StagedAuthority.Pair authority = _folder.Authority.ReadPair(clock.GetUtcNow());
-        if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalAuthority(m)) is { } unsigned)
+        StagedCa.Pair authority = _folder.Ca.ReadPair(clock.GetUtcNow());
+        if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
             throw new EtcdCertificateException(
-                "CertificateAuthorityKeyMissing", _folder.AuthorityKeyPath, unsigned.Name, string.Join(", ", names));
+                "CertificateAuthorityKeyMissing", _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
-        await ClusterLook.ForEachHostAsync(members, settings.ThrottleLimit, events, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(members, settings.ThrottleLimit, events, async (member, token) =>
         {
             events.Progress(member, "Looking");
-            found[member.Name] = await LookAsync(member, authority, names, within, token);
+            found[member.Name] = await ObserveAsync(member, authority, names, within, token);
         }, cancellationToken);
         return [.. members.Where(m => found.ContainsKey(m.Name)).Select(m => found[m.Name])];
     }
@@ -128,7 +128,7 @@ internal sealed class CertificateRenewal(
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
         if (renewal.IsEtcdRunning)
         {
-            shown = await ProveAsync(member, made, access, before, cancellationToken);
+            shown = await VerifyAsync(member, made, access, before, cancellationToken);
             log.Verbose($"{member}: serves its new certificates");
         }
         else
@@ -159,45 +159,45 @@ internal sealed class CertificateRenewal(
         }
     }
 
-    private async Task<MemberRenewal> LookAsync(
-        EtcdMember member, StagedAuthority.Pair authority, IReadOnlyCollection<string> names, TimeSpan? within,
+    private async Task<MemberRenewal> ObserveAsync(
+        EtcdMember member, StagedCa.Pair authority, IReadOnlyCollection<string> names, TimeSpan? within,
         CancellationToken cancellationToken)
     {
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         EtcdFoundCertificate place = HostCertificates.PlaceOf(session, topology, member);
         var review = new CertificateReview(clock.GetUtcNow(), within ?? TimeSpan.Zero);
         Task<IReadOnlyList<ShownCertificate>> shown = ShownAsync(member, cancellationToken);
-        SeenCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
+        ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
         RequirePlaces(session, member, seen);
         RequireTrust(session, member, authority, seen);
         EtcdFoundCertificate[] files =
         [
             .. MemberCertificates.Join(place, seen, await shown, review)
-                .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.AuthorityName),
+                .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.CaName),
         ];
-        string[] wanted =
+        string[] desired =
             [.. KubeadmCertificates.LeafNames.Where(name => names.Contains(name) && (within is null || IsWrong(files, name)))];
-        RenewalSource source = !_folder.HasExternalAuthority(member) ? RenewalSource.Authority
+        RenewalSource source = !_folder.HasExternalCa(member) ? RenewalSource.Ca
             : IsImported(member, files) ? RenewalSource.Imported
             : RenewalSource.Requests;
         if (source == RenewalSource.Imported)
         {
-            wanted = [.. KubeadmCertificates.LeafNames.Where(name => IsNew(member, files, name))];
+            desired = [.. KubeadmCertificates.LeafNames.Where(name => IsNew(member, files, name))];
         }
 
-        if (wanted.Contains(KubeadmCertificates.PeerName))
+        if (desired.Contains(KubeadmCertificates.PeerName))
         {
             RequireSources(member, seen.Sources);
         }
 
-        WarnOfLostNames(member, files, wanted);
-        return new MemberRenewal(member, wanted, files, seen.IsEtcdRunning) { Source = source };
+        WarnOfLostNames(member, files, desired);
+        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning) { Source = source };
     }
 
     private async Task MakeAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         StageTopology(renewal.Member);
-        if (renewal.Source == RenewalSource.Authority)
+        if (renewal.Source == RenewalSource.Ca)
         {
             await _folder.Certificates(topology, renewal.Member, clock.GetUtcNow()).RenewAsync(renewal.Names, cancellationToken);
         }
@@ -217,7 +217,7 @@ internal sealed class CertificateRenewal(
 
     // What was signed elsewhere is complete, right, and not on the host yet.
     private bool IsImported(EtcdMember member, EtcdFoundCertificate[] files)
-        => _folder.Certificates(topology, member, clock.GetUtcNow()).AreRight
+        => _folder.Certificates(topology, member, clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
     // A folder that another workstation has overtaken has older ones.
@@ -229,7 +229,7 @@ internal sealed class CertificateRenewal(
     }
 
     // What etcd does not read would change nothing.
-    private void RequirePlaces(HostSession session, EtcdMember member, SeenCertificates seen)
+    private void RequirePlaces(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
             [.. seen.Rows.Where(r => r.Path != UnixPath.Join(topology.CertificatesDirectory, r.Name + ".crt")).Select(r => r.Path)];
@@ -247,7 +247,7 @@ internal sealed class CertificateRenewal(
     {
         const string Name = KubeadmCertificates.PeerName;
         using EtcdClientCredentials peer = ClientCertificateFiles.Read(
-            _folder.AuthorityCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
+            _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
         await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
         long start = clock.GetTimestamp();
         EtcdMember[] refusing = [.. topology.Members.Where(m => m.Name != member.Name)];
@@ -289,14 +289,14 @@ internal sealed class CertificateRenewal(
     }
 
     // Every file of CAs that its etcd was told of must have the one that signs: peers may be given another than clients.
-    private void RequireTrust(HostSession session, EtcdMember member, StagedAuthority.Pair authority, SeenCertificates seen)
+    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair authority, ObservedCertificates seen)
     {
         string signer = CertificateDocument.TryRead(authority.CertificatePem, out _)!.Sha256;
-        EtcdFoundCertificate[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.AuthorityName)];
-        if (CertificateDocument.ReadAll(seen.AuthorityPem).Count(ca => ca?.Sha256 == signer) < files.Length)
+        EtcdFoundCertificate[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
+        if (CertificateDocument.ReadAll(seen.CaPem).Count(ca => ca?.Sha256 == signer) < files.Length)
         {
             string paths = string.Join(", ", files.Select(f => f.Path));
-            throw new EtcdHostException("RenewalAuthorityDiffers", session.HostName, paths, _folder.AuthorityCertificatePath)
+            throw new EtcdHostException("RenewalAuthorityDiffers", session.HostName, paths, _folder.CaCertificatePath)
             {
                 Subject = member,
             };
@@ -353,7 +353,7 @@ internal sealed class CertificateRenewal(
         _placed.Add(member);
     }
 
-    private async Task<IReadOnlyDictionary<string, string>> ProveAsync(
+    private async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
         EtcdMember member, Dictionary<string, CertificateDocument> made, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
         CancellationToken cancellationToken)
     {

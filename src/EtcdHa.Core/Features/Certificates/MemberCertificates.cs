@@ -10,7 +10,7 @@ internal static class MemberCertificates
     /// <param name="files">What its host told; null: it could not be looked at.</param>
     /// <param name="shown">What its ports told.</param>
     public static IEnumerable<EtcdFoundCertificate> Join(
-        EtcdFoundCertificate place, SeenCertificates? files, IReadOnlyList<ShownCertificate> shown, CertificateReview review)
+        EtcdFoundCertificate place, ObservedCertificates? files, IReadOnlyList<ShownCertificate> shown, CertificateReview review)
     {
         EtcdFoundCertificate[] served = [.. shown.Select(Served)];
         return served.Concat(files?.Rows.Select(file => Compared(file, Array.Find(served, s => s.Name == file.Name))) ?? []);
@@ -26,7 +26,7 @@ internal static class MemberCertificates
             };
             return one.Pem is null
                 ? row with { Findings = [new(EtcdCertificateState.NotServed, one.Problem!)] }
-                : review.Of(row, one.Pem, files?.AuthorityPem, KubeadmCertificates.LeafOf(place.Topology, place.Member!, one.Name));
+                : review.Of(row, one.Pem, files?.CaPem, KubeadmCertificates.LeafOf(place.Topology, place.Member!, one.Name));
         }
     }
 

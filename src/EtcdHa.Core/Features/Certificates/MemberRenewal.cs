@@ -15,7 +15,7 @@ internal sealed record MemberRenewal(
 internal enum RenewalSource
 {
     /// <summary>The staging folder's CA signs them.</summary>
-    Authority,
+    Ca,
 
     /// <summary>They were signed elsewhere and are in the staging folder.</summary>
     Imported,

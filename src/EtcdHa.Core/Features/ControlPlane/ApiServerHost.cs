@@ -49,7 +49,7 @@ internal sealed class ApiServerHost(
         : null;
 
     public async Task InspectAsync(CancellationToken cancellationToken)
-        => Found = await session.AskAsync(HostApiServer.Query, cancellationToken);
+        => Found = await session.QueryAsync(HostApiServer.Query, cancellationToken);
 
     public async Task<bool?> IsReadyAsync(CancellationToken cancellationToken)
     {
@@ -136,7 +136,7 @@ internal sealed class ApiServerHost(
             string? why;
             try
             {
-                HostApiServer now = await session.AskAsync(HostApiServer.Query, cancellationToken);
+                HostApiServer now = await session.QueryAsync(HostApiServer.Query, cancellationToken);
                 if (now.Processes.Count > 0)
                 {
                     seenAt = clock.GetTimestamp();

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal sealed class ApiServerUpdate(
     EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer, IAsyncDisposable
 {
-    private string _wanted = "";
+    private string _desired = "";
 
     public HostSession Session => client.Session;
 
@@ -28,18 +28,18 @@ internal sealed class ApiServerUpdate(
     private HostApiServer Found => server.Found;
 
     /// <summary>True when its manifest names other endpoints than the members'.</summary>
-    public bool IsDue => _wanted != Found.Text;
+    public bool IsDue => _desired != Found.Text;
 
     /// <summary>Looks at the host. Touches nothing.</summary>
     /// <param name="mayBeOthers">True: an API server that uses no member so far is not refused.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerFilesElsewhere</c>, <c>ApiServerUsesOtherEtcd</c>,
     /// <c>ApiServerManifestForeign</c>, <c>ApiServerKubeletStopped</c>.</exception>
-    public async Task LookAsync(bool mayBeOthers, CancellationToken cancellationToken)
+    public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
     {
         (server.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
-            await ControlPlaneLook.OfApiServerAsync(Session, topology, cancellationToken);
-        await client.LookAsync(cancellationToken, mustBeOurs: true);
-        if (!mayBeOthers && !ControlPlaneLook.UsesMembers(rows))
+            await ControlPlaneInspector.OfApiServerAsync(Session, topology, cancellationToken);
+        await client.ObserveAsync(cancellationToken, mustBeOurs: true);
+        if (!mayBeOthers && !ControlPlaneInspector.UsesMembers(rows))
         {
             throw Refused("ApiServerUsesOtherEtcd", string.Join(", ", Found.Manifest!.Servers), topology);
         }
@@ -50,7 +50,7 @@ internal sealed class ApiServerUpdate(
         }
 
         IReadOnlyList<string> endpoints = topology.ClientUrls();
-        _wanted = rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok) ? Found.Text
+        _desired = rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok) ? Found.Text
             : (Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null)
                 ?? throw Refused("ApiServerManifestForeign", HostApiServer.Path, string.Join(',', endpoints));
         if (Restarts && !IsDue)
@@ -68,7 +68,7 @@ internal sealed class ApiServerUpdate(
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = client.ClientOf(member);
-        IReadOnlyList<EtcdEndpointHealth> answers = await client.AskAsync(staged, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
         // A plain restart must be possible after a restore that left a lost member to be repaired.
         bool isPlainRestart = Restarts && !IsDue;
@@ -78,7 +78,7 @@ internal sealed class ApiServerUpdate(
         }
 
         IReadOnlyList<EtcdStepResult> files = await client.PlaceAsync(staged, cancellationToken);
-        EtcdStepResult[] manifest = IsDue ? await server.ReplaceManifestAsync(Found.Text, _wanted, keepsCopy: true, cancellationToken)
+        EtcdStepResult[] manifest = IsDue ? await server.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken)
             : isPlainRestart ? await server.RestartAsync(cancellationToken)
             : [];
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)
@@ -86,7 +86,7 @@ internal sealed class ApiServerUpdate(
             log.Warning($"{Session.HostName}: its API server keeps some resources elsewhere, which was left as it is: {others}");
         }
 
-        IReadOnlyList<string> endpoints = ApiServerManifest.Read(_wanted)!.Servers;
+        IReadOnlyList<string> endpoints = ApiServerManifest.Read(_desired)!.Servers;
         if (!isPlainRestart && await server.WaitAsync(endpoints, IsDue ? Found.Processes : [], cancellationToken) is { } why)
         {
             await PutBackAsync(why, cancellationToken);
@@ -101,7 +101,7 @@ internal sealed class ApiServerUpdate(
             Source = EtcdExternalSource.Manifest,
             OldEndpoints = Found.Manifest.Servers,
             Endpoints = endpoints,
-            Status = Summary.Of(steps),
+            Status = ChangeSummary.Of(steps),
             Steps = steps,
             Duration = Session.Elapsed,
         };
@@ -131,8 +131,8 @@ internal sealed class ApiServerUpdate(
         {
             try
             {
-                IReadOnlyList<ApiServerProcess> failed = (await Session.AskAsync(HostApiServer.Query, cancellationToken)).Processes;
-                await server.ReplaceManifestAsync(_wanted, Found.Text, keepsCopy: true, cancellationToken);
+                IReadOnlyList<ApiServerProcess> failed = (await Session.QueryAsync(HostApiServer.Query, cancellationToken)).Processes;
+                await server.ReplaceManifestAsync(_desired, Found.Text, keepsCopy: true, cancellationToken);
                 string? still = await server.WaitAsync(Found.Manifest!.Servers, failed, cancellationToken);
                 why += ". Its old manifest is back, and it " + (still is null ? "lives again" : $"does not live yet: {still}");
             }

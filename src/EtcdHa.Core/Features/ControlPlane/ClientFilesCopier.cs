@@ -33,7 +33,7 @@ internal static class ClientFilesCopier
             KeyFile = paths[2],
             NotAfter = client.NotAfter,
             Steps = results,
-            Status = Summary.Of(results),
+            Status = ChangeSummary.Of(results),
             Duration = session.Elapsed,
         };
     }
@@ -44,11 +44,11 @@ internal static class ClientFilesCopier
         HostSession session, IReadOnlyList<StagedFile> files, string certificatesDirectory, bool replaceAuthority,
         StepTools tools, CancellationToken cancellationToken)
     {
-        string authority = UnixPath.Join(certificatesDirectory, files[0].RelativePath);
+        string ca = UnixPath.Join(certificatesDirectory, files[0].RelativePath);
         IReadOnlyList<HostStep> steps = ClientSteps.Files(certificatesDirectory, files);
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        var refusal = new EtcdHostException("ClientAuthorityDiffers", session.HostName, authority) { Subject = session.HostName };
-        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, authority, replaceAuthority ? null : refusal);
+        var refusal = new EtcdHostException("ClientAuthorityDiffers", session.HostName, ca) { Subject = session.HostName };
+        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceAuthority ? null : refusal);
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
@@ -58,7 +58,7 @@ internal static class ClientFilesCopier
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {
         const string Name = KubeadmCertificates.ApiServerClientName;
-        IReadOnlyDictionary<string, PlacedCertificate> found = await session.AskAsync(
+        IReadOnlyDictionary<string, PlacedCertificate> found = await session.QueryAsync(
             PlacedCertificate.Query(directory, [Name]), cancellationToken);
         var staged = new PlacedCertificate(Encoding.UTF8.GetString(client.Files[1].Content.Span), client.WrittenAt);
         var stagedCa = new PlacedCertificate(Encoding.UTF8.GetString(client.Files[0].Content.Span), client.WrittenAt);

@@ -26,13 +26,13 @@ internal sealed class ClientRenewal(
 
     private string Directory => topology.ControlPlaneCertificatesDirectory;
 
-    /// <summary>Whether the certificate that <see cref="LookAsync"/> found is invalid or expires within a time.</summary>
+    /// <summary>Whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within a time.</summary>
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
     /// <summary>Looks at what the host has. Touches nothing.</summary>
     /// <param name="mustBeOurs">True: an API server is refused that reads other files than those which are brought.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerFilesElsewhere</c>.</exception>
-    public async Task LookAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
+    public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
         var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, null));
         IReadOnlyList<EtcdFoundCertificate> found = await files.OfApiServerAsync(session, cancellationToken);
@@ -61,7 +61,7 @@ internal sealed class ClientRenewal(
             log.Warning($"{session.HostName}: its API server uses {old.Path}, not {files.CertFile}, which is new now.");
         }
 
-        IReadOnlyList<EtcdEndpointHealth> answers = await AskAsync(client, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);
         CertificateDocument made = CertificateDocument.TryRead(Text(client.Files[1]), out _)!;
         var renewed = new EtcdCertificateRenewal
         {
@@ -96,7 +96,7 @@ internal sealed class ClientRenewal(
         => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Make(member);
 
     /// <summary>Asks every member from that host as a client, which needs no file there.</summary>
-    public async Task<IReadOnlyList<EtcdEndpointHealth>> AskAsync(StagedClient client, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
         using EtcdClientCredentials credentials = CredentialsOf(client);
         IReadOnlyList<EtcdEndpointHealth> answers =
@@ -123,14 +123,14 @@ internal sealed class ClientRenewal(
     private StagedClient Make(EtcdMember member)
     {
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
-        using IssuingAuthority issuer = _folder.Authority.Issuer() ?? throw new EtcdCertificateException(
-            "CertificateAuthorityKeyMissing", _folder.AuthorityKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
+        using IssuingCa issuer = _folder.Ca.Issuer() ?? throw new EtcdCertificateException(
+            "CertificateAuthorityKeyMissing", _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
         DateTimeOffset now = clock.GetUtcNow();
         using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
         return new(
             stagingPath, member,
             [
-                new(KubeadmCertificates.AuthorityCertificateFile, _folder.Files.Read(_folder.AuthorityCertificatePath)),
+                new(KubeadmCertificates.CaCertificateFile, _folder.Files.Read(_folder.CaCertificatePath)),
                 new(profile.CertificateFile, Encoding.ASCII.GetBytes(made.Pem)),
                 new(profile.KeyFile, made.KeyPem.ToArray()),
             ],

@@ -10,27 +10,27 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingPath, HostSession session, KubeadmConfigMap found)
 {
     private IReadOnlyList<string> _old = [];
-    private string? _wanted;
+    private string? _desired;
 
     /// <summary>True when it names other endpoints than the members'.</summary>
-    public bool IsDue => _wanted != found.Text;
+    public bool IsDue => _desired != found.Text;
 
     /// <summary>Compares it with the members. Touches nothing.</summary>
-    public async Task LookAsync(CancellationToken cancellationToken)
+    public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows =
-            await ControlPlaneLook.OfKubeadmAsync(session, topology, found.Text, KubeadmConfigMap.Name, cancellationToken);
-        _old = FoundExternalEtcd.Read(found.Text, KubeadmConfigMap.Name).Endpoints;
-        _wanted = rows.All(r => r.State == EtcdExternalState.Ok) ? found.Text
-            : FoundExternalEtcd.With(found.Text, KubeadmConfigMap.Name, topology.ClientUrls());
+            await ControlPlaneInspector.OfKubeadmAsync(session, topology, found.Text, KubeadmConfigMap.Name, cancellationToken);
+        _old = ObservedExternalEtcd.Read(found.Text, KubeadmConfigMap.Name).Endpoints;
+        _desired = rows.All(r => r.State == EtcdExternalState.Ok) ? found.Text
+            : ObservedExternalEtcd.With(found.Text, KubeadmConfigMap.Name, topology.ClientUrls());
     }
 
     /// <summary>Writes what differs, and reads it again.</summary>
     /// <returns>Null when it could not be written: then it is as it was.</returns>
     public async Task<EtcdExternalConfigUpdate?> RunAsync(CancellationToken cancellationToken)
     {
-        bool isWritten = !IsDue || (_wanted is not null && await found.WriteAsync(session, _wanted, cancellationToken)
-            && (await session.AskAsync(KubeadmConfigMap.Query, cancellationToken))?.Text == _wanted);
+        bool isWritten = !IsDue || (_desired is not null && await found.WriteAsync(session, _desired, cancellationToken)
+            && (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken))?.Text == _desired);
         return !isWritten ? null : new()
         {
             Topology = topology,
@@ -38,7 +38,7 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
             HostName = session.HostName,
             Source = EtcdExternalSource.KubeadmConfig,
             OldEndpoints = _old,
-            Endpoints = FoundExternalEtcd.Read(_wanted!, KubeadmConfigMap.Name).Endpoints,
+            Endpoints = ObservedExternalEtcd.Read(_desired!, KubeadmConfigMap.Name).Endpoints,
             Status = IsDue ? EtcdChange.Updated : EtcdChange.Unchanged,
             Steps = [],
             Duration = session.Elapsed,

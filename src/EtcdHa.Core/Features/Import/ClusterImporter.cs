@@ -18,10 +18,10 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>A cluster that runs, as a topology, with what its staging folder will hold.</summary>
 /// <param name="Warnings">What is allowed but worth knowing.</param>
-/// <param name="AuthorityKeys">Where the CA's key would be: the hosts as they were reached, with the path.</param>
+/// <param name="CaKeys">Where the CA's key would be: the hosts as they were reached, with the path.</param>
 internal sealed record ImportedCluster(
     EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings,
-    IReadOnlyList<(EtcdMember Host, string Path)> AuthorityKeys);
+    IReadOnlyList<(EtcdMember Host, string Path)> CaKeys);
 
 /// <summary>Finds out what a running cluster is, from one of its hosts: who its members are tells etcd itself. Changes nothing.</summary>
 /// <param name="known">What is known of its hosts and how they are reached; its first member's host is asked.</param>
@@ -37,13 +37,13 @@ internal sealed partial class ClusterImporter(
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>, <c>EtcdMemberUnfinished</c>.</exception>
     /// <exception cref="EtcdCertificateException"><c>HostClientMissing</c>.</exception>
     /// <exception cref="EtcdTopologyException">The cluster has what no topology can say.</exception>
-    public async Task<ImportedCluster?> LookAsync(
+    public async Task<ImportedCluster?> ObserveAsync(
         string? kubernetesVersion, RunEvents events, CancellationToken cancellationToken)
     {
         EtcdMember seed = Reached(known.Members[0]);
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, known));
         events.Progress(null, $"Asking {hosts.NameOf(seed)} for the members");
-        FoundHost first = await FoundHost.AtAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
+        ObservedHost first = await ObservedHost.AtAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
         IReadOnlyList<EtcdClusterMember> entries = await ListAsync(hosts, seed, first, cancellationToken);
         if (entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished)
         {
@@ -55,12 +55,12 @@ internal sealed partial class ClusterImporter(
 
         EtcdMember[] members =
             [.. entries.Select(entry => entry.Name == first.Settings["name"] ? seed with { Name = entry.Name } : HostOf(entry))];
-        var found = new ConcurrentDictionary<string, (FoundHost Host, IReadOnlyDictionary<string, string> Certificates)>();
-        await ClusterLook.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
+        var found = new ConcurrentDictionary<string, (ObservedHost Host, IReadOnlyDictionary<string, string> Certificates)>();
+        await ParallelHosts.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
         {
             events.Progress(member, "Looking");
             HostSession session = await hosts.OpenAsync(member, token);
-            FoundHost host = await FoundHost.AtAsync(session, token);
+            ObservedHost host = await ObservedHost.AtAsync(session, token);
             found[member.Name] = host.Settings["name"] == member.Name
                 ? (host, await host.CertificatesAsync(session, token))
                 : throw new EtcdHostException("EtcdOfOther", host.HostName, member.Name, host.Settings["name"]) { Subject = member };
@@ -98,10 +98,10 @@ internal sealed partial class ClusterImporter(
         };
 
         // It is there: with it etcd was asked.
-        string authority = certificates[KubeadmCertificates.AuthorityName];
+        string ca = certificates[KubeadmCertificates.CaName];
         return new(
             TopologyRules.Validate(topology).Topology,
-            new(authority, found.ToDictionary(f => f.Key, f => f.Value.Certificates)),
+            new(ca, found.ToDictionary(f => f.Key, f => f.Value.Certificates)),
             [
                 .. members.Where(m => found[m.Name].Host.ForcesNewCluster).Select(m =>
                     $"DANGER: {m.Name} has --force-new-cluster and will remove all other members at its next start. Do not restart its "
@@ -117,16 +117,16 @@ internal sealed partial class ClusterImporter(
 
     /// <summary>Reads the CA's key from whichever host has it. The caller clears it.</summary>
     /// <exception cref="EtcdCertificateException"><c>HostAuthorityKeyMissing</c>.</exception>
-    public async Task<byte[]> ReadAuthorityKeyAsync(ImportedCluster found, CancellationToken cancellationToken)
+    public async Task<byte[]> ReadCaKeyAsync(ImportedCluster found, CancellationToken cancellationToken)
     {
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, known));
-        foreach ((EtcdMember host, string path) in found.AuthorityKeys)
+        foreach ((EtcdMember host, string path) in found.CaKeys)
         {
             HostSession session = await hosts.OpenAsync(host, cancellationToken);
             RemoteOutput answer = await session.RunAsync(
                 "read the CA's key", $"cat {PosixShell.Quote(path)}\n", AnswerTime, cancellationToken, repeatable: true);
             byte[] key = answer.ExitCode == 0 ? answer.Output.ToArray() : [];
-            if (key.Length > 0 && CertificateChecks.IsKeyOf(found.Certificates.AuthorityPem, CertificateKey.FromPem(key)))
+            if (key.Length > 0 && CertificateChecks.IsKeyOf(found.Certificates.CaPem, CertificateKey.FromPem(key)))
             {
                 return key;
             }
@@ -134,7 +134,7 @@ internal sealed partial class ClusterImporter(
             CryptographicOperations.ZeroMemory(key);
         }
 
-        throw new EtcdCertificateException("HostAuthorityKeyMissing", found.AuthorityKeys[0].Path);
+        throw new EtcdCertificateException("HostAuthorityKeyMissing", found.CaKeys[0].Path);
     }
 
     // After members have changed, kubeadmcfg.yaml has their current order. A manifest keeps the order of its first start.
@@ -184,47 +184,47 @@ internal sealed partial class ClusterImporter(
     };
 
     private static bool TrustsSeveral(IReadOnlyDictionary<string, string> certificates)
-        => Pem.Certificates(certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName, "")).Count > 1;
+        => Pem.Certificates(certificates.GetValueOrDefault(KubeadmCertificates.CaName, "")).Count > 1;
 
-    internal static string KeyPathOf(FoundHost host)
-        => Path.ChangeExtension(host.CertificateFiles.First(f => f.Name == KubeadmCertificates.AuthorityName).Path, ".key");
+    internal static string KeyPathOf(ObservedHost host)
+        => Path.ChangeExtension(host.CertificateFiles.First(f => f.Name == KubeadmCertificates.CaName).Path, ".key");
 
     /// <summary>Asks the etcd on one host for its members, with that host's client certificate.</summary>
     public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(
-        ClusterHosts hosts, EtcdMember seed, FoundHost first, CancellationToken cancellationToken)
-        => AskAsync(
-            hosts, seed, first, (probe, speaker, access) => probe.ListMembersAsync(known, speaker, access, cancellationToken),
+        ClusterHosts hosts, EtcdMember seed, ObservedHost first, CancellationToken cancellationToken)
+        => QueryAsync(
+            hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
             cancellationToken);
 
     // The data has the ID also without a quorum. etcd is asked if a volume puts the data in another place than its flag says.
     private async Task<string?> ClusterIdAsync(
-        ClusterHosts hosts, EtcdMember seed, FoundHost first, EtcdTopology topology, EtcdClusterMember entry,
+        ClusterHosts hosts, EtcdMember seed, ObservedHost first, EtcdTopology topology, EtcdClusterMember entry,
         CancellationToken cancellationToken)
     {
         HostSession session = await hosts.OpenAsync(seed, cancellationToken);
-        DataDirectoryState data = await session.AskAsync(
+        DataDirectoryState data = await session.QueryAsync(
             DataDirectoryState.Query(topology, topology.Members.First(m => m.Name == entry.Name)), cancellationToken);
         return data.Metadata is { } ids && EtcdIds.Hex(ids.MemberId) == entry.Id ? EtcdIds.Hex(ids.ClusterId)
-            : (await AskAsync(
-                hosts, seed, first, (probe, speaker, access) => probe.CheckAsync(known, speaker, access, cancellationToken),
+            : (await QueryAsync(
+                hosts, seed, first, (probe, endpoint, access) => probe.CheckAsync(known, endpoint, access, cancellationToken),
                 cancellationToken)).ClusterId;
     }
 
-    private async Task<T> AskAsync<T>(
-        ClusterHosts hosts, EtcdMember seed, FoundHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> ask,
+    private async Task<T> QueryAsync<T>(
+        ClusterHosts hosts, EtcdMember seed, ObservedHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> ask,
         CancellationToken cancellationToken)
     {
         MemberUrl url = first.ClientUrl;
         HostSession session = await hosts.OpenAsync(seed, cancellationToken);
         using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, first.CertificateFiles, cancellationToken)
             ?? throw new EtcdCertificateException("HostClientMissing", first.HostName, first.CertificateFiles[^2].Path);
-        EtcdMember speaker = Reached(seed) with
+        EtcdMember endpoint = Reached(seed) with
         {
             Address = url.Host,
             DnsName = null,
             ClientPort = url.Port,
         };
-        return await ask(new HealthProbe(etcd, connector, targets), speaker, new(credentials, AnswerTime));
+        return await ask(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
     }
 
     private static EtcdMember Reached(EtcdMember member)
@@ -244,7 +244,7 @@ internal sealed partial class ClusterImporter(
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
-    private static FoundMember Member(EtcdClusterMember entry, FoundHost host, IReadOnlyDictionary<string, string> certificates)
+    private static ObservedMember Member(EtcdClusterMember entry, ObservedHost host, IReadOnlyDictionary<string, string> certificates)
         => new($"{host.HostName}:{MemberSteps.ManifestPath}", entry.Name, entry.PeerUrls, entry.ClientUrls, host.Manifest)
         {
             Settings = host.Settings,
@@ -259,13 +259,13 @@ internal sealed partial class ClusterImporter(
     internal static CertificateDocument? Certificate(IReadOnlyDictionary<string, string> certificates, string name)
         => certificates.TryGetValue(name, out string? pem) ? CertificateDocument.TryRead(pem, out _) : null;
 
-    private static FoundSettings Settings(
-        string? kubernetesVersion, IReadOnlyList<FoundHost> hosts, IReadOnlyDictionary<string, string> certificates)
+    private static ObservedSettings Settings(
+        string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
         // The page leaves it on the first host in another place than on the others.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
-        TimeSpan? ofAuthority = ValidityOf(Certificate(certificates, KubeadmCertificates.AuthorityName));
+        TimeSpan? ofAuthority = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
         return new()
         {
             KubernetesVersion = kubernetesVersion,

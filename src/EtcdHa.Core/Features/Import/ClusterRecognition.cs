@@ -7,18 +7,18 @@ internal static class ClusterRecognition
 {
     /// <summary>Returns the cluster's current ID; null if no host can be shown to belong to the cluster.</summary>
     /// <param name="stale">The topology.</param>
-    /// <param name="authority">The CA certificate in the staging folder, or null.</param>
+    /// <param name="ca">The CA certificate in the staging folder, or null.</param>
     /// <param name="hosts">The listed hosts that answered.</param>
-    public static string? Identify(EtcdTopology stale, string? authority, IReadOnlyList<SurveyedHost> hosts)
+    public static string? Identify(EtcdTopology stale, string? ca, IReadOnlyList<SurveyedHost> hosts)
     {
         IGrouping<string, SurveyedHost>[] clusters =
             [.. hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!).OrderByDescending(g => g.Count())];
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
-            g => EtcdIds.AreKnown(stale) ? FoundingIds.IsFoundedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
+            g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
         // A restore changes the ID, but keeps the CA and the names. A host that missed the restore still has the known ID.
-        string authorities = authority + string.Concat(known?.Select(h => h.Authority) ?? []);
-        IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(authorities)))];
+        string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
+        IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
         if (id is not null)
         {
@@ -32,7 +32,7 @@ internal static class ClusterRecognition
         }
 
         // No host has data. The manifests still say which cluster they were written for.
-        return hosts.FirstOrDefault(h => HasListedName(h) && h.Trusts(authority)) is { } host ? IdOfManifest(stale, host) : null;
+        return hosts.FirstOrDefault(h => HasListedName(h) && h.Trusts(ca)) is { } host ? IdOfManifest(stale, host) : null;
 
         bool IsMajority(IEnumerable<SurveyedHost> cluster) => cluster.Count(HasListedName) > stale.Members.Count / 2;
     }

@@ -25,7 +25,7 @@ internal sealed class ClusterRefresher(
 
     /// <exception cref="EtcdClusterException"><c>RefreshClusterNotFound</c>.</exception>
     /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>, <c>StagingFolderUsed</c>.</exception>
-    public async Task<ImportedCluster> LookAsync(CancellationToken cancellationToken)
+    public async Task<ImportedCluster> ObserveAsync(CancellationToken cancellationToken)
     {
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         if (staged is null)
@@ -36,18 +36,18 @@ internal sealed class ClusterRefresher(
         // The folder of another cluster that took over one of the addresses must not identify that cluster as this one.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
-        string? authority = isStagedOwn ? folder.Files.ReadText(folder.AuthorityCertificatePath) : null;
+        string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
         EtcdTopology stale = isStagedOwn && given is { ClusterId: null, IsTokenGenerated: true }
             ? given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
             : given;
         await SurveyAsync(given.Members, cancellationToken);
-        string id = ClusterRecognition.Identify(stale, authority, Hosts) ?? throw NotFound();
+        string id = ClusterRecognition.Identify(stale, ca, Hosts) ?? throw NotFound();
         IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
         await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
 
         (EtcdMember Member, SurveyedHost? Host)[] members = [.. entries.Select(e => (Member(e, entries, HostOf(e, id)), HostOf(e, id)))];
         SurveyedHost[] own = [.. members.Select(m => m.Host).OfType<SurveyedHost>().OrderBy(h => h.ClusterId is null)];
-        string current = MostCommon(own.Select(h => h.Authority)) ?? throw NotFound();
+        string current = MostCommon(own.Select(h => h.Ca)) ?? throw NotFound();
         SurveyedHost[] configured = [.. own.Where(h => h.Name is not null)];
         EtcdTopology topology = HostSettings.Apply(
             given with
@@ -91,7 +91,7 @@ internal sealed class ClusterRefresher(
 
     // If the member that is supposed to have the CA key has its other files but not the key, somebody has moved or removed the key.
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
-        => members.Any(m => m.Member.Name == decided && m.Host is { Authority: not null, Decisions.HasCaKey: false })
+        => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
             : decided;
 
@@ -118,7 +118,7 @@ internal sealed class ClusterRefresher(
         _ => $"{address} has no etcd data",
     };
 
-    private Task SurveyAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ClusterLook.ForEachHostAsync(
+    private Task SurveyAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
         [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address)).DistinctBy(m => m.Address)],
         throttleLimit,
         events with { HostFailed = (member, error) => _failures[member.Address] = error.Message },
@@ -145,7 +145,7 @@ internal sealed class ClusterRefresher(
         return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
             ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
             ?? Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && (h.ClusterId ?? id) == id && (h.Name ?? h.Config?.NodeName) == entry.Name
-                && witnesses.Any(witness => h.Trusts(witness.Authority)));
+                && witnesses.Any(witness => h.Trusts(witness.Ca)));
     }
 
     // The members in the order of initial-cluster.

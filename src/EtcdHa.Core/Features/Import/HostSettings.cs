@@ -67,12 +67,13 @@ internal static class HostSettings
         }
 
         string clientUrl = host.Files.Settings["advertise-client-urls"] ?? member.ClientUrl(topology);
-        var found = new FoundMember(host.Files.HostName, member.Name, [member.PeerUrl(topology)], clientUrl.Split(','), host.Files.Manifest)
+        var found = new ObservedMember(
+            host.Files.HostName, member.Name, [member.PeerUrl(topology)], clientUrl.Split(','), host.Files.Manifest)
         {
             Settings = host.Files.Settings,
             PeerCertSans = [member.Address],
         };
-        var hints = new FoundSettings
+        var hints = new ObservedSettings
         {
             ConfiguredVersion = topology.KubernetesVersion,
             KubeadmApiVersion = topology.KubeadmApiVersion,
@@ -103,7 +104,7 @@ internal static class HostSettings
     }
 
     private static bool Writes(EtcdTopology view, SurveyedHost host)
-        => FoundingFlags.DifferAtMost(EtcdManifest.Write(view, view.Members[0]), host.Files.Manifest);
+        => BootstrapFlags.DifferAtMost(EtcdManifest.Write(view, view.Members[0]), host.Files.Manifest);
 
     private static EtcdTopology WithViews(EtcdTopology topology, EtcdTopology newest, Dictionary<string, EtcdTopology> views)
     {

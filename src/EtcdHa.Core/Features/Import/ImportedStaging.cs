@@ -5,13 +5,13 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>The certificates of a cluster that runs, as they are on its hosts.</summary>
-/// <param name="AuthorityPem">The CA's file.</param>
+/// <param name="CaPem">The CA's file.</param>
 /// <param name="OfMembers">By member and kubeadm's base name.</param>
 internal sealed record ImportedCertificates(
-    string AuthorityPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> OfMembers)
+    string CaPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> OfMembers)
 {
     /// <summary>The CA's key, as its host has it; null: it stays there. The caller clears it.</summary>
-    public byte[]? AuthorityKey { get; init; }
+    public byte[]? CaKey { get; init; }
 }
 
 /// <summary>The staging folder of a cluster that others built. Its members' keys stay on their hosts.</summary>
@@ -34,16 +34,16 @@ internal static class ImportedStaging
     {
         var folder = new StagingFolder(stagingPath);
         StagedTopology.Write(topology, stagingPath);
-        if (certificates.AuthorityKey is { } key)
+        if (certificates.CaKey is { } key)
         {
-            folder.Files.Write(folder.AuthorityKeyPath, key, secret: true, replace: true);
+            folder.Files.Write(folder.CaKeyPath, key, secret: true, replace: true);
         }
 
-        folder.Files.WriteText(folder.AuthorityCertificatePath, certificates.AuthorityPem);
+        folder.Files.WriteText(folder.CaCertificatePath, certificates.CaPem);
         foreach (EtcdMember member in topology.Members)
         {
             folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
-            folder.Files.WriteText(folder.CertificatePath(member, KubeadmCertificates.AuthorityName), certificates.AuthorityPem);
+            folder.Files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), certificates.CaPem);
             foreach (string name in KubeadmCertificates.LeafNames)
             {
                 if (certificates.OfMembers[member.Name].TryGetValue(name, out string? pem))

@@ -24,17 +24,17 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
         using StagingLock held = StagingLock.Take(folder.Path);
         bool wasRenewed = topology.Members.Any(IsReplaced);
         StagedTopology.Write(topology, folder.Path);
-        WriteAuthority();
+        WriteCa();
         foreach (EtcdMember member in topology.Members)
         {
             folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
             _files.Delete(folder.ManifestPath(member));
-            _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.AuthorityName), Authority);
+            _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), Ca);
             if (LeavesOf(member) is { } leaves)
             {
                 WriteLeaves(member, leaves);
             }
-            else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.AuthorityKeyPath)))
+            else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
                 // The host cannot confirm these certificates, and they may have been replaced too. The next command issues new ones.
                 DeleteLeaves(member, folder.KeyPath);
@@ -43,7 +43,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
         }
     }
 
-    private string Authority => _files.ReadText(folder.AuthorityCertificatePath)!;
+    private string Ca => _files.ReadText(folder.CaCertificatePath)!;
 
     private IReadOnlyDictionary<string, string>? LeavesOf(EtcdMember member)
         => found.OfMembers.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
@@ -54,7 +54,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private bool AreLeavesValid(EtcdMember member, DateTimeOffset now) => KubeadmCertificates.LeavesOf(topology, member).All(
         profile => _files.ReadText(folder.CertificatePath(member, profile.Name)) is not { } pem
-            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotLookedAt, Authority, profile, topology.KeyAlgorithm, now).Count == 0);
+            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotInspected, Ca, profile, topology.KeyAlgorithm, now).Count == 0);
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {
@@ -82,53 +82,53 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     private bool IsKeyOf(string certificate, string keyPath)
         => folder.ReadPublicHalf(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
 
-    private void WriteAuthority()
+    private void WriteCa()
     {
         // A rotation that was started from this folder needs its files to continue.
         var rotation = new StagedRotation(folder);
-        if (rotation.Begun is { } pass && (found.AuthorityPem == Authority
-            || (found.AuthorityPem.Contains(rotation.LeavingPem, StringComparison.Ordinal)
-                && (pass == EtcdAuthorityPass.Trust || found.AuthorityPem.Contains(rotation.ComingPem, StringComparison.Ordinal)))))
+        if (rotation.Begun is { } pass && (found.CaPem == Ca
+            || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
+                && (pass == EtcdAuthorityPass.Trust || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
         {
             warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
             return;
         }
 
-        string[] names = [KubeadmCertificates.AuthorityName, .. StagedRotation.Names];
-        foreach (string name in names.Where(name => !IsKeyOf(found.AuthorityPem, folder.AuthorityPath(name, ".key"))))
+        string[] names = [KubeadmCertificates.CaName, .. StagedRotation.Names];
+        foreach (string name in names.Where(name => !IsKeyOf(found.CaPem, folder.CaPath(name, ".key"))))
         {
             Retire(name);
         }
 
-        if (found.AuthorityKey is { } key)
+        if (found.CaKey is { } key)
         {
-            _files.Write(folder.AuthorityKeyPath, key, secret: true, replace: true);
+            _files.Write(folder.CaKeyPath, key, secret: true, replace: true);
         }
-        else if (names.Concat(folder.RetiredAuthorities).Select(name => folder.AuthorityPath(name, ".key"))
-            .FirstOrDefault(path => IsKeyOf(found.AuthorityPem, path)) is { } kept)
+        else if (names.Concat(folder.RetiredCas).Select(name => folder.CaPath(name, ".key"))
+            .FirstOrDefault(path => IsKeyOf(found.CaPem, path)) is { } kept)
         {
-            CopyKey(kept, folder.AuthorityKeyPath);
+            CopyKey(kept, folder.CaKeyPath);
         }
 
-        _files.WriteText(folder.AuthorityCertificatePath, found.AuthorityPem);
+        _files.WriteText(folder.CaCertificatePath, found.CaPem);
         rotation.Forget();
     }
 
     private void Retire(string name)
     {
-        string key = folder.AuthorityPath(name, ".key");
+        string key = folder.CaPath(name, ".key");
         if (_files.Read(key) is not { } bytes)
         {
             return;
         }
 
-        string retired = StagingFolder.RetiredAuthority + Sha256Sum.Of(bytes)[..8];
+        string retired = StagingFolder.RetiredCa + Sha256Sum.Of(bytes)[..8];
         CryptographicOperations.ZeroMemory(bytes);
-        CopyKey(key, folder.AuthorityPath(retired, ".key"));
-        _files.WriteText(folder.AuthorityPath(retired, ".crt"), _files.ReadText(folder.AuthorityPath(name, ".crt")) ?? "");
+        CopyKey(key, folder.CaPath(retired, ".key"));
+        _files.WriteText(folder.CaPath(retired, ".crt"), _files.ReadText(folder.CaPath(name, ".crt")) ?? "");
         _files.Delete(key);
-        warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.AuthorityPath(retired, ".key")}."
-            + (found.AuthorityKey is null ? " To copy the current CA key from its host, refresh again with -IncludeCaKey." : ""));
+        warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.CaPath(retired, ".key")}."
+            + (found.CaKey is null ? " To copy the current CA key from its host, refresh again with -IncludeCaKey." : ""));
     }
 
     private void CopyKey(string from, string to)

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <param name="Via">The member whose address and SSH settings reached the host.</param>
 /// <param name="Files">The manifest, also of a stopped member, and the settings. The manifest is empty if there is none.</param>
 /// <param name="Certificates">The certificates on the host, by kubeadm's base names.</param>
-internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDictionary<string, string> Certificates)
+internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {
     /// <summary>The cluster ID in the host's data; null without data.</summary>
     public string? ClusterId { get; init; }
@@ -28,21 +28,21 @@ internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDi
 
     public string? Name => Files.Settings["name"];
     public string? PeerUrl => Files.Settings["initial-advertise-peer-urls"]?.Split(',')[0];
-    public string? Authority => Certificates.GetValueOrDefault(KubeadmCertificates.AuthorityName);
+    public string? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>Inspects a host and changes nothing.</summary>
     public static async Task<SurveyedHost> AtAsync(
         HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
         HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
-        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberLook.TextsOf([MemberSteps.KubeadmConfigPath]);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
-        HostAnswer answer = await session.AskAsync([query, texts, decisions], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([query, texts, decisions], cancellationToken);
         HostEtcd etcd = answer.Of(query);
-        string authority = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
-        var files = new FoundHost(
+        string ca = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+        var files = new ObservedHost(
             session.HostName, etcd.Manifest ?? etcd.Stopped ?? "",
-            etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={authority}"], [], []),
+            etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []),
             answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), KubeletVersion: null);
         return new(via, files, await files.CertificatesAsync(session, cancellationToken))
         {
@@ -55,10 +55,10 @@ internal sealed record SurveyedHost(EtcdMember Via, FoundHost Files, IReadOnlyDi
     }
 
     /// <summary>True if the host trusts one of the CAs in a PEM text.</summary>
-    public bool Trusts(string? authorities)
-        => Pem.Certificates(Authority ?? "").Any(own => Pem.Certificates(authorities ?? "").Any(other => own.SequenceEqual(other)));
+    public bool Trusts(string? cas)
+        => Pem.Certificates(Ca ?? "").Any(own => Pem.Certificates(cas ?? "").Any(other => own.SequenceEqual(other)));
 
-    private static KubeadmEtcdConfig? TryRead(FoundHost files)
+    private static KubeadmEtcdConfig? TryRead(ObservedHost files)
     {
         try
         {

@@ -10,20 +10,21 @@ internal sealed class BackupTimerPhase : HostPhase
     public override EtcdPlanPhase Part => EtcdPlanPhase.BackupTimer;
     public override string Doing => "Installing the backup timer";
 
-    public override IEnumerable<HostQuery> Queries(MemberSite site) => QueryOf(site) is { } query ? [query] : [];
+    public override IEnumerable<HostQuery> Queries(MemberTarget target) => QueryOf(target) is { } query ? [query] : [];
 
-    public override IReadOnlyList<StepChange> Decide(MemberLook look, StagedMemberPlan staged, PhaseFindings findings) => Changes(look);
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings) => Changes(facts);
 
-    public override Task ApplyAsync(HostSession session, MemberSite site, StepTools tools, CancellationToken cancellationToken)
-        => BackupTimerInstaller.InstallAsync(session, site.Topology, site.Member, site.Topology.BackupSchedule!, tools, cancellationToken);
+    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+        => BackupTimerInstaller.InstallAsync(
+            session, target.Topology, target.Member, target.Topology.BackupSchedule!, tools, cancellationToken);
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => Changes(host.Look)
         .Where(c => c.Change != EtcdChange.Unchanged)
         .Select(c => host.Row(
             EtcdDifferenceKind.BackupSchedule, c.Path, "the topology's schedule (Register-EtcdBackupSchedule installs it)", c.Reason));
 
-    private static IReadOnlyList<StepChange> Changes(MemberLook look) => QueryOf(look.Site) is { } query ? look.Answer.Of(query) : [];
+    private static IReadOnlyList<StepChange> Changes(MemberFacts facts) => QueryOf(facts.Target) is { } query ? facts.Answer.Of(query) : [];
 
-    private static HostQuery<IReadOnlyList<StepChange>>? QueryOf(MemberSite site)
-        => site.Topology.BackupSchedule is { } schedule ? BackupTimerInstaller.Query(site.Topology, site.Member, schedule) : null;
+    private static HostQuery<IReadOnlyList<StepChange>>? QueryOf(MemberTarget target)
+        => target.Topology.BackupSchedule is { } schedule ? BackupTimerInstaller.Query(target.Topology, target.Member, schedule) : null;
 }

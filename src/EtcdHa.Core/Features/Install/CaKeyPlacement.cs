@@ -17,7 +17,7 @@ internal static class CaKeyPlacement
 
     /// <summary>The topology with the choice made, if the hosts show a first build. Otherwise the same topology.</summary>
     /// <param name="looks">The hosts that were inspected.</param>
-    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberLook> looks)
+    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> looks)
     {
         // A CA that is still to be created belongs to a new cluster. Otherwise any host may show that the cluster exists.
         bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates || (looks.Count == topology.Members.Count && looks.All(IsNew));
@@ -28,8 +28,8 @@ internal static class CaKeyPlacement
     public static async Task<EtcdTopology> ChooseAndRecordAsync(
         EtcdTopology topology, string stagingPath, ClusterHosts hosts, Action<string> warn, CancellationToken cancellationToken)
     {
-        MemberLook?[] looks = await Task.WhenAll(topology.Members.Select(InspectAsync));
-        EtcdTopology chosen = Choose(topology, stagingPath, [.. looks.OfType<MemberLook>()]);
+        MemberFacts?[] looks = await Task.WhenAll(topology.Members.Select(InspectAsync));
+        EtcdTopology chosen = Choose(topology, stagingPath, [.. looks.OfType<MemberFacts>()]);
         if (chosen.CaKeyHost is { } host)
         {
             return TopologyRecorder.Record(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
@@ -43,16 +43,16 @@ internal static class CaKeyPlacement
 
         return topology;
 
-        Task<MemberLook?> InspectAsync(EtcdMember member)
+        Task<MemberFacts?> InspectAsync(EtcdMember member)
         {
             HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-            var query = new HostQuery<MemberLook>("", answer => new(
+            var query = new HostQuery<MemberFacts>("", answer => new(
                 new(topology, member, hosts.NameOf(member), stagingPath), answer, answer.Of(etcd), new Dictionary<string, string>()))
             {
                 Steps = [new PendingFileStep(CaCertificatePath(topology), "", 0)],
                 Needs = [etcd],
             };
-            return hosts.TryAskAsync(member, query, AnswerTime, cancellationToken);
+            return hosts.TryQueryAsync(member, query, AnswerTime, cancellationToken);
         }
     }
 
@@ -80,13 +80,13 @@ internal static class CaKeyPlacement
     }
 
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
-        => new StagingFolder(stagingPath).HasExternalAuthority(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
+        => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
     // Certificates on another host do not count: Copy-EtcdMemberFiles -Member may reach the first member last.
-    private static bool IsNew(MemberLook look) => look.Etcd is { IsNone: true, Stopped: null }
-        && (look.Member.Name != look.Site.Topology.Members[0].Name
-            || look.State.Paths[CaCertificatePath(look.Site.Topology)].Kind == PathKind.Absent);
+    private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsNone: true, Stopped: null }
+        && (facts.Member.Name != facts.Target.Topology.Members[0].Name
+            || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);
 
     private static string CaCertificatePath(EtcdTopology topology)
-        => UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
+        => UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 }

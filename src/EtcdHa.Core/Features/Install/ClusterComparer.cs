@@ -14,19 +14,20 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Compares a topology with its hosts and with the cluster that runs there. Changes nothing.</summary>
 /// <param name="health">Asks the members; null: they are not asked.</param>
-internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health, int throttleLimit, TimeProvider clock)
+internal sealed class ClusterComparer(ClusterHosts hosts, IEtcdClusterClient? health, int throttleLimit, TimeProvider clock)
 {
     /// <returns>What differs, member by member in the topology's order; empty when nothing does.</returns>
     /// <exception cref="EtcdCertificateException">The members are to be asked and there is no client certificate.</exception>
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
         PlanRequest request, RunEvents events, CancellationToken cancellationToken)
     {
-        Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = AskAsync(request.Topology, cancellationToken);
-        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(
-            request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
+        Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = QueryAsync(
+            request.Topology, cancellationToken);
+        IReadOnlyList<MemberFacts> looks = await ParallelHosts.ObserveAllAsync(
+            request, hosts, throttleLimit, events, InstallProcedure.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await ClusterLook.ForEachHostAsync(looks.Select(l => l.Member), throttleLimit, events, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(looks.Select(l => l.Member), throttleLimit, events, async (member, token) =>
         {
             HostSession session = await hosts.OpenAsync(member, token);
             KubeletFacts facts = looks.First(l => l.Member == member).Answer.Of(KubeletFacts.Query);
@@ -45,11 +46,11 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health
         EtcdEndpointHealth[] judged = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], judged, list)];
         var rows = new List<EtcdDifference>();
-        foreach (MemberLook look in looks)
+        foreach (MemberFacts look in looks)
         {
             byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, look.Member));
-            var differences = new MemberDifferences(look, look.Site.Expected() with { KubeadmConfig = config }, clock.GetUtcNow());
-            IEnumerable<EtcdDifference> own = PageProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
+            var differences = new MemberDifferences(look, look.Target.Expected() with { KubeadmConfig = config }, clock.GetUtcNow());
+            IEnumerable<EtcdDifference> own = InstallProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
             if (await UnfinishedUpgradeAsync(look, cancellationToken) is { } finish)
             {
                 events.Warning($"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
@@ -71,25 +72,25 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health
     }
 
     // A member that an upgrade has held back is a state of that upgrade, not drift. Returns the command that finishes the upgrade.
-    private async Task<string?> UnfinishedUpgradeAsync(MemberLook look, CancellationToken cancellationToken)
+    private async Task<string?> UnfinishedUpgradeAsync(MemberFacts look, CancellationToken cancellationToken)
     {
-        if (look.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(look.Site.Topology))
+        if (look.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(look.Target.Topology))
         {
             return null;
         }
 
         HostSession session = await hosts.OpenAsync(look.Member, cancellationToken);
-        return (await session.AskAsync(OperationRecord.Query, cancellationToken)).GetValueOrDefault(OperationKind.Upgrade);
+        return (await session.QueryAsync(OperationRecord.Query, cancellationToken)).GetValueOrDefault(OperationKind.Upgrade);
     }
 
-    private static bool DependsOnVersion(EtcdDifference row, MemberLook look) => row.Kind switch
+    private static bool DependsOnVersion(EtcdDifference row, MemberFacts look) => row.Kind switch
     {
         EtcdDifferenceKind.Image or EtcdDifferenceKind.Manifest or EtcdDifferenceKind.ManifestFlag => true,
         EtcdDifferenceKind.Process => look.Etcd.Own.Count > 0,
         _ => row.Kind == EtcdDifferenceKind.File && row.Target == look.State.Resolve(MemberSteps.KubeadmConfigPath),
     };
 
-    private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> AskAsync(
+    private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> QueryAsync(
         EtcdTopology topology, CancellationToken cancellationToken)
     {
         if (health is null)
@@ -98,8 +99,8 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IClusterHealth? health
         }
 
         IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
-        return (rows, rows.FirstOrDefault(r => r.HasQuorum == true) is { } speaker
-            ? await health.MembersAsync(topology, speaker.Member!, cancellationToken)
+        return (rows, rows.FirstOrDefault(r => r.HasQuorum == true) is { } endpoint
+            ? await health.MembersAsync(topology, endpoint.Member!, cancellationToken)
             : null);
     }
 }

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>The whole way to a healthy cluster: plan, ask, check the hosts, run, check the files, wait for health.</summary>
 /// <param name="hosts">The connections; this run's only.</param>
 internal sealed class ClusterInstaller(
-    ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IClusterHealth health, RunSettings settings, TimeProvider clock)
+    ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IEtcdClusterClient health, RunSettings settings, TimeProvider clock)
 {
     private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(250);
 
@@ -42,7 +42,7 @@ internal sealed class ClusterInstaller(
         CancellationToken cancellationToken)
     {
         DateTimeOffset start = clock.GetUtcNow();
-        using KeyStock? keys = StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
+        using KeyPool? keys = StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
         var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
         Planned planned = await planner.PlanAsync(request, events, cancellationToken);
         if (planned.Plan is not { } plan)
@@ -58,7 +58,7 @@ internal sealed class ClusterInstaller(
         // While somebody thought about the question, anything may have happened on the hosts.
         long asked = clock.GetTimestamp();
         bool may = await mayRun(plan);
-        IReadOnlyList<MemberLook>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Looks : null;
+        IReadOnlyList<MemberFacts>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Facts : null;
         EtcdRun run;
         IEnumerable<IReadOnlyList<CheckedFile>> found;
         if (plan.IsEmpty)
@@ -70,11 +70,11 @@ internal sealed class ClusterInstaller(
             }
 
             run = Unchanged(plan, start);
-            found = planned.Looks.Select(look => look.Answer.Of(FilesOf(look.Site)));
+            found = planned.Facts.Select(facts => facts.Answer.Of(FilesOf(facts.Target)));
         }
         else
         {
-            if (!may || (checkHosts && !await AreFitAsync(request, events, cancellationToken, known: known)))
+            if (!may || (checkHosts && !await PassPreflightAsync(request, events, cancellationToken, known: known)))
             {
                 return null;
             }
@@ -87,8 +87,9 @@ internal sealed class ClusterInstaller(
                 return run;
             }
 
-            PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsRight(run, m))] };
-            found = await ClusterLook.AtAllAsync(after, hosts, settings.ThrottleLimit, events, LookLastAsync, cancellationToken);
+            PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsValid(run, m))] };
+            found = await ParallelHosts.ObserveAllAsync(
+                after, hosts, settings.ThrottleLimit, events, ObserveFinalStateAsync, cancellationToken);
         }
 
         EtcdFileCheck[] files = [.. found.SelectMany(host => host).Select(f => f.Row)];
@@ -104,7 +105,7 @@ internal sealed class ClusterInstaller(
         {
             failed(new EtcdTimeoutException("ClusterNotHealthy", settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
         }
-        else if (!plan.IsEmpty && planned.Looks.Any(look => look.Etcd is { MayRun: false, DataIds: not null }))
+        else if (!plan.IsEmpty && planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null }))
         {
             await CompareDataAsync(run.Topology, events, cancellationToken);
         }
@@ -113,7 +114,7 @@ internal sealed class ClusterInstaller(
         if (TakesFirstBackup && why.Length == 0 && hasStartedCluster && !plan.IsEmpty && run.Topology.BackupSchedule is not null)
         {
             await new BackupSchedule(run.Topology, request.StagingPath, hosts, settings.ThrottleLimit, events)
-                .TakeFirstBackupAsync([.. request.Members.Where(m => IsRight(run, m))], cancellationToken);
+                .TakeFirstBackupAsync([.. request.Members.Where(m => IsValid(run, m))], cancellationToken);
         }
 
         string reason = wrong.Length > 0 ? "not every file is as wanted" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "";
@@ -138,21 +139,22 @@ internal sealed class ClusterInstaller(
     // A member that was started on existing data may have other data than its peers, and still answer as healthy.
     private async Task CompareDataAsync(EtcdTopology topology, RunEvents events, CancellationToken cancellationToken)
     {
-        ClusterView view = await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+        ClusterView view = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
         await DataComparison.CheckStartedAsync(health, view, topology.Members, events.Warning, cancellationToken);
     }
 
     // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.
-    private async Task<IReadOnlyList<CheckedFile>> LookLastAsync(HostSession session, MemberSite site, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
+        HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
-        HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(site);
-        return (await session.AskAsync([files, EtcdProcess.Appearance], cancellationToken)).Of(files);
+        HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(target);
+        return (await session.QueryAsync([files, EtcdProcess.Appearance], cancellationToken)).Of(files);
     }
 
-    private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberSite site)
-        => MemberFilesChecker.Query(site, site.Expected(), clock.GetUtcNow());
+    private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
+        => MemberFilesChecker.Query(target, target.Expected(), clock.GetUtcNow());
 
-    private static bool IsRight(EtcdRun run, EtcdMember member) => !run.Steps
+    private static bool IsValid(EtcdRun run, EtcdMember member) => !run.Steps
         .Where(r => r.Step.HostName is not null && r.Step.Member?.Name == member.Name)
         .Any(r => r.Outcome is EtcdPlanStepOutcome.Failed or EtcdPlanStepOutcome.Skipped);
 
@@ -171,13 +173,13 @@ internal sealed class ClusterInstaller(
     /// <summary>Checks the hosts as <c>Test-EtcdHost</c> does; what is an error is told of each.</summary>
     /// <param name="anyData">True: whose data lies there does not matter, as none of it stays.</param>
     /// <param name="known">What the hosts have told just now.</param>
-    public async Task<bool> AreFitAsync(
+    public async Task<bool> PassPreflightAsync(
         PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false,
-        IReadOnlyList<MemberLook>? known = null)
+        IReadOnlyList<MemberFacts>? known = null)
     {
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
             m,
-            new MemberSite(request.Topology, m, "", request.StagingPath).Expected(),
+            new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
             hosts.NameOf,
             member => hosts.OpenAsync(member, cancellationToken))));
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
@@ -219,7 +221,7 @@ internal sealed class ClusterInstaller(
         var backOff = new CrashBackOff(run.Topology, hosts, hostRun.Log, clock);
         events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
-            () => health.CheckAsync(run.Topology, cancellationToken), IsEnough, settings.HealthTimeout, TellAsync, clock,
+            () => health.CheckAsync(run.Topology, cancellationToken), IsEnough, settings.HealthTimeout, ReportAsync, clock,
             cancellationToken);
         foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
         {
@@ -231,9 +233,9 @@ internal sealed class ClusterInstaller(
         return (rows, rows.All(IsEnough) ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken, maxAge));
 
         bool IsEnough(EtcdEndpointHealth row)
-            => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsRight(run, row.Member!);
+            => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsValid(run, row.Member!);
 
-        async Task TellAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
+        async Task ReportAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
         {
             foreach (EtcdEndpointHealth row in now)
             {
@@ -253,7 +255,7 @@ internal sealed class ClusterInstaller(
         try
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            return await session.AskAsync(DataDirectoryState.ReceivedQuery(topology), cancellationToken) is { } came
+            return await session.QueryAsync(DataDirectoryState.ReceivedQuery(topology), cancellationToken) is { } came
                 ? $"Getting the data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
         }
         catch (EtcdHaException)

@@ -11,10 +11,10 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>A plan with what it was made of.</summary>
 /// <param name="Plan">Null when a host could not be looked at or is not fit: a plan that leaves out a host would be none.</param>
-internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberLook> Looks);
+internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
 
 /// <summary>Makes plans from the staging folder, the hosts and the cluster, and writes nothing anywhere.</summary>
-internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, int throttleLimit, TimeProvider clock)
+internal sealed class ClusterPlanner(ClusterHosts hosts, IEtcdClusterClient health, int throttleLimit, TimeProvider clock)
 {
     private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
 
@@ -27,8 +27,8 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
-        IReadOnlyList<MemberLook> looks = await ClusterLook.AtAllAsync(
-            request, hosts, throttleLimit, events, PageProcedure.LookAsync, cancellationToken);
+        IReadOnlyList<MemberFacts> looks = await ParallelHosts.ObserveAllAsync(
+            request, hosts, throttleLimit, events, InstallProcedure.ObserveAsync, cancellationToken);
         if (CaKeyPlacement.MayChoose(request.Topology))
         {
             request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, looks) };
@@ -36,50 +36,51 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
         }
 
         var warnings = new List<string>(staged.Warnings);
-        var changes = new Dictionary<MemberLook, MemberChanges>(ReferenceEqualityComparer.Instance);
-        foreach (MemberLook look in looks)
+        var changes = new Dictionary<MemberFacts, MemberChanges>(ReferenceEqualityComparer.Instance);
+        foreach (MemberFacts facts in looks)
         {
             try
             {
-                changes.Add(look, Decide(look, staged.Members[look.Member.Name], warnings));
+                changes.Add(facts, Decide(facts, staged.Members[facts.Member.Name], warnings));
             }
             catch (EtcdHaException e)
             {
-                events.HostFailed(look.Member, e);
+                events.HostFailed(facts.Member, e);
             }
         }
 
         // What restarting each member means for the cluster that runs.
         Dictionary<string, EtcdQuorumDecision> decisions = [];
-        MemberLook[] restarted = [.. changes.Where(c => c.Value.Changes.Any(step => c.Value.RestartsEtcd(step.Change))).Select(c => c.Key)];
+        MemberFacts[] restarted =
+            [.. changes.Where(c => c.Value.Changes.Any(step => c.Value.RestartsEtcd(step.Change))).Select(c => c.Key)];
         ClusterView? view = restarted.Length == 0 ? null : await ViewAsync(request.Topology, warnings, cancellationToken);
         EtcdMember[] changed =
             [.. changes.Where(c => c.Value.Changes.Any(s => s.Change.Change != EtcdChange.Unchanged)).Select(c => c.Key.Member)];
-        foreach (MemberLook look in restarted)
+        foreach (MemberFacts facts in restarted)
         {
-            EtcdMember member = look.Member;
+            EtcdMember member = facts.Member;
             if (view is not null)
             {
                 // Those that do not serve are worked on first, and the others only once they do.
-                ClusterView then = view.Find(member) is { Service: EtcdMemberService.Serving } ? view.Mended(changed) : view;
-                decisions[member.Name] = QuorumRule.Decide(new Disturbance(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
+                ClusterView then = view.Find(member) is { Service: EtcdMemberService.Serving } ? view.WithHealthy(changed) : view;
+                decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
             // A member that would not come back as itself is told to have failed, and then there is no plan.
             string manifest = EtcdManifest.Write(request.Topology, member);
-            if (RestartRule.Refusal(look.Site.HostName, member, manifest, look.Etcd, view) is { } refusal)
+            if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
                 events.HostFailed(member, refusal);
-                changes.Remove(look);
+                changes.Remove(facts);
             }
         }
 
-        foreach (MemberLook look in looks.Where(changes.ContainsKey))
+        foreach (MemberFacts facts in looks.Where(changes.ContainsKey))
         {
-            if (NextStartRule.WithNewManifest(look.Site.HostName, request.Topology, look.Member, look.Etcd) is { } refusal)
+            if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
             {
-                events.HostFailed(look.Member, refusal);
-                changes.Remove(look);
+                events.HostFailed(facts.Member, refusal);
+                changes.Remove(facts);
             }
         }
 
@@ -97,32 +98,32 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IClusterHealth health, 
     private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
         => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, now, request.Keys);
 
-    private static MemberChanges Decide(MemberLook look, StagedMemberPlan staged, List<string> warnings)
+    private static MemberChanges Decide(MemberFacts facts, StagedMemberPlan staged, List<string> warnings)
     {
         var findings = new PhaseFindings(new EtcdPlanHost
         {
-            Member = look.Member,
-            HostName = look.Site.HostName,
-            StateSha256 = PlanBuilder.StateSha256(look.State),
-            IsEtcdRunning = look.Etcd.Own.Count > 0,
+            Member = facts.Member,
+            HostName = facts.Target.HostName,
+            StateSha256 = PlanBuilder.StateSha256(facts.State),
+            IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
         // /etc/kubernetes and the manifest folder are wanted by several parts; the first one makes them.
         (EtcdPlanPhase, StepChange)[] changes =
         [
-            .. PageProcedure.OnHosts.SelectMany(
-                phase => phase.Decide(look, staged, findings).Select(change => (phase.Part, Change: change)))
+            .. InstallProcedure.OnHosts.SelectMany(
+                phase => phase.Decide(facts, staged, findings).Select(change => (phase.Part, Change: change)))
                 .DistinctBy(c => c.Change.Path),
         ];
         warnings.AddRange(findings.Warnings);
-        return new MemberChanges(findings.Host, look.State, look.Texts, changes, look.Etcd.MayRun);
+        return new MemberChanges(findings.Host, facts.State, facts.Texts, changes, facts.Etcd.MayRun);
     }
 
     private async Task<ClusterView?> ViewAsync(EtcdTopology topology, List<string> warnings, CancellationToken cancellationToken)
     {
         try
         {
-            return await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken);
+            return await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
         }
         catch (EtcdCertificateException e)
         {

@@ -13,39 +13,39 @@ internal sealed class FilesPhase : HostPhase
     public override EtcdPlanPhase Part => EtcdPlanPhase.Files;
     public override string Doing => "Copying files";
 
-    public override IEnumerable<HostQuery> Queries(MemberSite site)
+    public override IEnumerable<HostQuery> Queries(MemberTarget target)
     {
-        string above = UnixPath.Parent(site.Topology.CertificatesDirectory);
+        string above = UnixPath.Parent(target.Topology.CertificatesDirectory);
         yield return new HostQuery("") { Steps = [new DirectoryStep(above, MemberSteps.DirectoryMode, Enforce: false)] };
-        yield return MemberFilesChecker.Query(site, site.Expected(), default);
+        yield return MemberFilesChecker.Query(target, target.Expected(), default);
     }
 
-    public override IReadOnlyList<StepChange> Decide(MemberLook look, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
     {
-        RequireKeptKeys(look, staged);
+        RequireKeptKeys(facts, staged);
         return MemberFilesCopier.Decide(
-            look.Site, MemberSteps.MemberFiles(look.Site.Topology, staged.Pki, staged.KubeadmConfig), look.State);
+            facts.Target, MemberSteps.MemberFiles(facts.Target.Topology, staged.Pki, staged.KubeadmConfig), facts.State);
     }
 
-    public override Task ApplyAsync(HostSession session, MemberSite site, StepTools tools, CancellationToken cancellationToken)
+    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
         // Read when connected: keys are not kept in memory while other hosts are worked on.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
-            site.StagingPath, site.Member, site.IncludesCaKey(), isPlanned: true);
+            target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         return MemberFilesCopier.CopyAsync(
-            session, site, MemberSteps.MemberFiles(site.Topology, pki, config), replaceAuthority: false, tools, cancellationToken);
+            session, target, MemberSteps.MemberFiles(target.Topology, pki, config), replaceAuthority: false, tools, cancellationToken);
     }
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
     // Keys that the staging folder no longer has must be on the host, and its certificates'. The CA's, which no etcd reads, may be kept
     // elsewhere.
-    private static void RequireKeptKeys(MemberLook look, StagedMemberPlan staged)
+    private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
-        IReadOnlyList<string> names = KubeadmCertificates.FilesOf(look.Site.Expected().IncludesCaKey);
+        IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);
         string[] kept =
         [
-            .. names.Where(name => StagedFile.IsKeyPath(name) && name != KubeadmCertificates.AuthorityKeyFile)
+            .. names.Where(name => StagedFile.IsKeyPath(name) && name != KubeadmCertificates.CaKeyFile)
                 .Except(staged.Pki.Select(f => f.RelativePath)),
         ];
         if (kept.Length == 0)
@@ -53,12 +53,12 @@ internal sealed class FilesPhase : HostPhase
             return;
         }
 
-        MemberFilesInspection found = MemberFilesInspection.Read(look.Answer, names);
+        MemberFilesInspection found = MemberFilesInspection.Read(facts.Answer, names);
         string[] wrong = [.. kept.Where(name => !IsKept(name))];
         if (wrong.Length > 0)
         {
-            (string host, string folder) = (look.Site.HostName, look.Site.Topology.CertificatesDirectory);
-            throw new EtcdHostException("HostKeysMissing", host, folder, string.Join(", ", wrong)) { Subject = look.Member };
+            (string host, string folder) = (facts.Target.HostName, facts.Target.Topology.CertificatesDirectory);
+            throw new EtcdHostException("HostKeysMissing", host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
         }
 
         // Without openssl on the host the certificate beside it stands for the key.
@@ -72,6 +72,6 @@ internal sealed class FilesPhase : HostPhase
                         : PathOf(certificate).Sha256 == Sha256Sum.Of(pem.Span)));
         }
 
-        PathState PathOf(string name) => look.State.Paths[UnixPath.Join(look.Site.Topology.CertificatesDirectory, name)];
+        PathState PathOf(string name) => facts.State.Paths[UnixPath.Join(facts.Target.Topology.CertificatesDirectory, name)];
     }
 }

@@ -30,9 +30,9 @@ internal static class HostKubeadm
     /// that only it sees, so that the kubelet runs nothing of it.</summary>
     /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
     public static async Task<(string Version, string Manifest)> ManifestAsync(
-        HostSession session, MemberSite site, CancellationToken cancellationToken)
+        HostSession session, MemberTarget site, CancellationToken cancellationToken)
     {
-        string script = HostLook.Identity + Version + $$"""
+        string script = StatScript.Identity + Version + $$"""
             [ -f "$home/kubeadmcfg.yaml" ] || exit {{ConfigMissing}}
             command -v unshare >/dev/null || exit {{UnshareMissing}}
             # What it makes, or needs, and is not there is gone afterwards.

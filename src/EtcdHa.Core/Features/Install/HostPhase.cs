@@ -18,16 +18,16 @@ internal abstract class HostPhase
     /// <summary>True when etcd starts by it: then every host must be as far, as a new cluster needs a majority to start together.</summary>
     public virtual bool StartsEtcd => false;
 
-    public abstract IEnumerable<HostQuery> Queries(MemberSite site);
+    public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
 
     /// <summary>What it would change on a host that was looked at. Pure.</summary>
     /// <param name="staged">The member's files in the staging folder, some perhaps still to be made.</param>
     /// <returns>One change a step, unchanged ones too.</returns>
     /// <exception cref="EtcdHaException">The host is not fit for it, or holds what must not be replaced.</exception>
-    public abstract IReadOnlyList<StepChange> Decide(MemberLook look, StagedMemberPlan staged, PhaseFindings findings);
+    public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings);
 
     /// <summary>Does it, on a host that it looks at once more.</summary>
-    public abstract Task ApplyAsync(HostSession session, MemberSite site, StepTools tools, CancellationToken cancellationToken);
+    public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
     /// <summary>In what a host differs from what this phase would have made of it. Pure.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);

@@ -10,12 +10,12 @@ internal sealed class KubeletPhase : HostPhase
     public override EtcdPlanPhase Part => EtcdPlanPhase.Kubelet;
     public override string Doing => "Configuring the kubelet";
 
-    public override IEnumerable<HostQuery> Queries(MemberSite site) => [KubeletInstaller.Query(site, site.Kubelet)];
+    public override IEnumerable<HostQuery> Queries(MemberTarget target) => [KubeletInstaller.Query(target, target.Kubelet)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberLook look, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
     {
-        KubeletDecision kubelet = look.Answer.Of(KubeletInstaller.Query(look.Site, look.Site.Kubelet));
-        findings.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{look.Site.HostName}: {w}"));
+        KubeletDecision kubelet = facts.Answer.Of(KubeletInstaller.Query(facts.Target, facts.Target.Kubelet));
+        findings.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{facts.Target.HostName}: {w}"));
         findings.Host = findings.Host with
         {
             KubeletVersion = kubelet.Version,
@@ -26,8 +26,8 @@ internal sealed class KubeletPhase : HostPhase
         return kubelet.Changes;
     }
 
-    public override Task ApplyAsync(HostSession session, MemberSite site, StepTools tools, CancellationToken cancellationToken)
-        => KubeletInstaller.InstallAsync(session, site, site.Kubelet, tools, cancellationToken);
+    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+        => KubeletInstaller.InstallAsync(session, target, target.Kubelet, tools, cancellationToken);
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfKubelet();
 }

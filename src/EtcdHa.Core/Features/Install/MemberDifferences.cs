@@ -10,26 +10,26 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>In what one host differs from the topology, from one look. Pure.</summary>
-internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected, DateTimeOffset now)
+internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expected, DateTimeOffset now)
 {
     private const string Absent = "not there";
 
-    private readonly MemberSite _site = look.Site;
-    private readonly string _manifest = FoundingFlags.Keep(
-        look.Site.Topology, EtcdManifest.Write(look.Site.Topology, look.Member), look.Etcd.Manifest);
+    private readonly MemberTarget _target = facts.Target;
+    private readonly string _manifest = BootstrapFlags.Keep(
+        facts.Target.Topology, EtcdManifest.Write(facts.Target.Topology, facts.Member), facts.Etcd.Manifest);
 
-    public MemberLook Look => look;
+    public MemberFacts Look => facts;
 
-    private string Running => $"running as {look.Member.Name} on {_site.Topology.DataDirectory}";
+    private string Running => $"running as {facts.Member.Name} on {_target.Topology.DataDirectory}";
 
     public EtcdDifference Row(
         EtcdDifferenceKind kind, string target, string? expected, string? actual, EtcdCheckSeverity severity = EtcdCheckSeverity.Error)
         => new()
         {
-            Topology = _site.Topology,
-            Member = _site.Member,
-            StagingPath = _site.StagingPath,
-            HostName = _site.HostName,
+            Topology = _target.Topology,
+            Member = _target.Member,
+            StagingPath = _target.StagingPath,
+            HostName = _target.HostName,
             Kind = kind,
             Target = RemoteText.Visible(target),
             Expected = expected ?? Absent,
@@ -43,7 +43,7 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
         const string Expected = "running with its configuration";
         try
         {
-            IReadOnlyList<StepChange> changes = look.Answer.Of(KubeletInstaller.Query(_site, _site.Kubelet)).Changes;
+            IReadOnlyList<StepChange> changes = facts.Answer.Of(KubeletInstaller.Query(_target, _target.Kubelet)).Changes;
             return changes.Where(c => c.Change != EtcdChange.Unchanged)
                 .SelectMany(c => c.Step is UnitStep ? [Row(EtcdDifferenceKind.Kubelet, c.Path, Expected, c.Reason)] : OfChange(c));
         }
@@ -55,25 +55,25 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
     }
 
     /// <summary>kubeadmcfg.yaml, certificates and keys.</summary>
-    public IEnumerable<EtcdDifference> OfFiles() => look.Answer.Of(MemberFilesChecker.Query(_site, expected, now))
+    public IEnumerable<EtcdDifference> OfFiles() => facts.Answer.Of(MemberFilesChecker.Query(_target, expected, now))
         .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfEnd(file.Row)));
 
     /// <summary>The manifest and its folder, and the process it started.</summary>
     public IEnumerable<EtcdDifference> OfStaticPod()
     {
         const string Stopped = "stopped by Stop-EtcdMember; Start-EtcdMember starts it";
-        return look.Etcd.Stopped is null ? OfManifestFolder()
+        return facts.Etcd.Stopped is null ? OfManifestFolder()
             : [Row(EtcdDifferenceKind.Process, "etcd", Running, Stopped, EtcdCheckSeverity.Warning)];
     }
 
     private IEnumerable<EtcdDifference> OfManifestFolder() =>
     [
-        .. StepComparer.Compare(MemberSteps.StaticPod(_site.Topology, _site.Member, _manifest), look.State)
+        .. StepComparer.Compare(MemberSteps.StaticPod(_target.Topology, _target.Member, _manifest), facts.State)
             .Where(c => c.Change != EtcdChange.Unchanged)
-            .SelectMany(c => c.Path == MemberSteps.ManifestPath && look.Texts.TryGetValue(c.Path, out string? found)
+            .SelectMany(c => c.Path == MemberSteps.ManifestPath && facts.Texts.TryGetValue(c.Path, out string? found)
                 ? OfManifest(c, found)
                 : OfChange(c)),
-        .. (look.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
+        .. (facts.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
             EtcdDifferenceKind.ForeignFile, path, null, "there: the kubelet runs every file in this folder", EtcdCheckSeverity.Warning)),
         .. OfProcess(),
     ];
@@ -98,7 +98,7 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
     // A path's state beside the one wanted: what is told apart in the reasons of a plan is told apart here as typed rows.
     private IEnumerable<EtcdDifference> OfChange(StepChange change)
     {
-        PathState found = look.State.Paths[change.Step.Target];
+        PathState found = facts.State.Paths[change.Step.Target];
         if (found.Kind == PathKind.Absent)
         {
             yield return Row(EtcdDifferenceKind.File, change.Path, change.Step is DirectoryStep ? "a directory" : "a file", null);
@@ -138,7 +138,7 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
             FileFindingKind.Mode => EtcdDifferenceKind.Mode,
             FileFindingKind.Unexpected => EtcdDifferenceKind.ForeignFile,
             FileFindingKind.Key => EtcdDifferenceKind.Key,
-            FileFindingKind.Certificate or FileFindingKind.Authority => EtcdDifferenceKind.Certificate,
+            FileFindingKind.Certificate or FileFindingKind.Ca => EtcdDifferenceKind.Certificate,
             _ => EtcdDifferenceKind.File,
         },
         path,
@@ -149,7 +149,7 @@ internal sealed class MemberDifferences(MemberLook look, ExpectedFiles expected,
     private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
 
     // Where the manifest is right and the process is not, the kubelet did not restart it.
-    private IEnumerable<EtcdDifference> OfProcess() => look.Etcd.Own is [{ } process, ..]
+    private IEnumerable<EtcdDifference> OfProcess() => facts.Etcd.Own is [{ } process, ..]
         ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
             .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))
         : [Row(EtcdDifferenceKind.Process, "etcd", Running, "not running")];

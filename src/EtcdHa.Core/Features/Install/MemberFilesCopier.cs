@@ -12,40 +12,40 @@ internal static class MemberFilesCopier
     /// <param name="replaceAuthority">True: a CA certificate that is another one is replaced.</param>
     /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>: a running member may trust only the host's CA.</exception>
     public static async Task<EtcdMemberFiles> CopyAsync(
-        HostSession session, MemberSite site, IReadOnlyList<HostStep> steps, bool replaceAuthority, StepTools tools,
+        HostSession session, MemberTarget target, IReadOnlyList<HostStep> steps, bool replaceAuthority, StepTools tools,
         CancellationToken cancellationToken)
     {
         HostState state = await session.ObserveAsync(steps, cancellationToken);
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(
-            steps, state, AuthorityPath(site), replaceAuthority ? null : Refusal(site));
+            steps, state, CaPath(target), replaceAuthority ? null : Refusal(target));
         EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
         return new EtcdMemberFiles
         {
-            Topology = site.Topology,
-            Member = site.Member,
-            StagingPath = site.StagingPath,
-            HostName = site.HostName,
-            IncludesCaKey = steps.Any(s => s.Target.EndsWith("/" + KubeadmCertificates.AuthorityKeyFile, StringComparison.Ordinal)),
+            Topology = target.Topology,
+            Member = target.Member,
+            StagingPath = target.StagingPath,
+            HostName = target.HostName,
+            IncludesCaKey = steps.Any(s => s.Target.EndsWith("/" + KubeadmCertificates.CaKeyFile, StringComparison.Ordinal)),
             Steps = results,
-            Status = Summary.Of(results),
+            Status = ChangeSummary.Of(results),
             Duration = session.Elapsed,
         };
     }
 
     /// <summary>Compares as <see cref="CopyAsync"/> does before it places anything. Pure.</summary>
     /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>; <c>HostAuthorityUnknown</c>: it is still to be made.</exception>
-    public static IReadOnlyList<StepChange> Decide(MemberSite site, IReadOnlyList<HostStep> steps, HostState state)
+    public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
     {
-        string authority = AuthorityPath(site);
-        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, authority, Refusal(site));
-        return changes.Any(c => c.Path == authority && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
-            ? throw new EtcdHostException("HostAuthorityUnknown", site.HostName, authority, site.StagingPath) { Subject = site.Member }
+        string ca = CaPath(target);
+        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target));
+        return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
+            ? throw new EtcdHostException("HostAuthorityUnknown", target.HostName, ca, target.StagingPath) { Subject = target.Member }
             : changes;
     }
 
-    private static string AuthorityPath(MemberSite site)
-        => UnixPath.Join(site.Topology.CertificatesDirectory, KubeadmCertificates.AuthorityCertificateFile);
+    private static string CaPath(MemberTarget target)
+        => UnixPath.Join(target.Topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
-    private static EtcdHostException Refusal(MemberSite site)
-        => new("HostAuthorityDiffers", site.HostName, AuthorityPath(site)) { Subject = site.Member };
+    private static EtcdHostException Refusal(MemberTarget target)
+        => new("HostAuthorityDiffers", target.HostName, CaPath(target)) { Subject = target.Member };
 }

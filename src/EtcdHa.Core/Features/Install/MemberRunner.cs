@@ -7,17 +7,17 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Takes a plan's steps on the members' hosts, by the code of the single steps' cmdlets, and through the governor.</summary>
+/// <summary>Takes a plan's steps on the members' hosts, by the code of the single steps' cmdlets, and through the quorum guard.</summary>
 internal sealed class MemberRunner(
-    PlanRequest request, ClusterHosts hosts, Governor governor, RunRecorder recorder, HostFailures failures, RunSettings settings,
+    PlanRequest request, ClusterHosts hosts, QuorumGuard quorumGuard, RunRecorder recorder, HostFailures failures, RunSettings settings,
     TimeProvider clock)
 {
     /// <param name="now">The plan as it would be now.</param>
-    /// <param name="looks">What it was made of, behind the hosts' locks.</param>
+    /// <param name="facts">What it was made of, behind the hosts' locks.</param>
     /// <param name="cancellationToken">Stops before the next batch of a host.</param>
-    public async Task RunAsync(EtcdPlan now, IReadOnlyList<MemberLook> looks, CancellationToken cancellationToken)
+    public async Task RunAsync(EtcdPlan now, IReadOnlyList<MemberFacts> facts, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdMember> disturbed = await TogetherAsync(now, looks, cancellationToken);
+        IReadOnlyList<EtcdMember> disturbed = await TogetherAsync(now, facts, cancellationToken);
 
         // A host that failed may have its member down: no other one must be touched.
         if (failures.Count > 0)
@@ -29,12 +29,12 @@ internal sealed class MemberRunner(
         }
         else if (disturbed.Count > 0)
         {
-            await governor.RollAsync(
-                disturbed, (member, token) => PhasesAsync(member, PageProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
+            await quorumGuard.RollAsync(
+                disturbed, (member, token) => PhasesAsync(member, InstallProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
                 (member, _) => Skip(member), cancellationToken);
         }
 
-        await ClusterLook.ForEachHostAsync(
+        await ParallelHosts.ForEachHostAsync(
             request.Members.Where(m => !failures.Has(m)),
             settings.ThrottleLimit,
             failures.Events,
@@ -45,12 +45,12 @@ internal sealed class MemberRunner(
     // Hosts without an etcd that could be disturbed: together, and together once more to start, as a new cluster needs a majority.
     // Returns the members that are to be done alone.
     private async Task<IReadOnlyList<EtcdMember>> TogetherAsync(
-        EtcdPlan now, IReadOnlyList<MemberLook> looks, CancellationToken cancellationToken)
+        EtcdPlan now, IReadOnlyList<MemberFacts> facts, CancellationToken cancellationToken)
     {
         var alone = new ConcurrentDictionary<string, bool>(
             request.Members.Where(m => recorder.OpenAt(m).Any(s => s.IsDisruptive)).Select(m => KeyValuePair.Create(m.Name, true)));
         bool isNew = alone.IsEmpty && !now.Hosts.Any(h => h.IsEtcdRunning);
-        foreach (IGrouping<bool, HostPhase> phases in PageProcedure.OnHosts.GroupBy(p => p.StartsEtcd))
+        foreach (IGrouping<bool, HostPhase> phases in InstallProcedure.OnHosts.GroupBy(p => p.StartsEtcd))
         {
             int all = request.Topology.Members.Count;
             int ready = all - failures.Count;
@@ -62,7 +62,7 @@ internal sealed class MemberRunner(
                 break;
             }
 
-            await ClusterLook.ForEachHostAsync(
+            await ParallelHosts.ForEachHostAsync(
                 request.Members.Where(m => !failures.Has(m) && !alone.ContainsKey(m.Name)),
                 settings.ThrottleLimit,
                 failures.Events with { HostFailed = Abandon },
@@ -71,10 +71,10 @@ internal sealed class MemberRunner(
                     try
                     {
                         // Whatever starts an etcd is decided on a look of its own.
-                        MemberLook? known = phases.Key ? null : looks.First(l => l.Member.Name == member.Name);
+                        MemberFacts? known = phases.Key ? null : facts.First(l => l.Member.Name == member.Name);
                         await PhasesAsync(member, phases, isAlone: false, known, token);
                     }
-                    catch (DisturbanceDeferredException)
+                    catch (DisruptionDeferredException)
                     {
                         alone[member.Name] = true;
                     }
@@ -87,7 +87,7 @@ internal sealed class MemberRunner(
 
     // On a host without an etcd the next phase begins as soon as the one before only waits.
     private async Task PhasesAsync(
-        EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberLook? known, CancellationToken cancellationToken)
+        EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
         List<Task> begun = [];
         foreach (HostPhase phase in phases.Where(p => recorder.OpenAt(member).Any(s => s.Phase == p.Part)))
@@ -98,7 +98,7 @@ internal sealed class MemberRunner(
             StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
                 KubeletTimeout = settings.KubeletTimeout,
-                EtcdProvesKubelet = settings.AwaitsHealth && known is { Etcd.MayRun: false },
+                EtcdVerifiesKubelet = settings.AwaitsHealth && known is { Etcd.MayRun: false },
                 OnlyWaits = known is { Etcd.IsNone: true } ? waits.SetResult : null,
                 Now = clock.GetUtcNow(),
                 Known = known?.Answer,
@@ -120,9 +120,9 @@ internal sealed class MemberRunner(
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.Part)];
         failures.Events.Progress(member, phase.Doing);
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        MemberSite site = request.Site(member, session);
-        var watch = new GovernedWatch(isAlone ? governor : null, session, site, new PhaseWatch(steps, session.HostName, recorder));
-        await phase.ApplyAsync(session, site, tools with { Watch = watch }, cancellationToken);
+        MemberTarget target = request.Target(member, session);
+        var watch = new QuorumGuardHook(isAlone ? quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
+        await phase.ApplyAsync(session, target, tools with { Hook = watch }, cancellationToken);
 
         // The answer to a batch that was applied may have been lost: then the next look found it as wanted.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))

@@ -14,10 +14,10 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 /// <param name="hosts">The connections; this run's only.</param>
 internal sealed class PlanRunner(
-    ClusterHosts hosts, HostRun hostRun, IRunJournal? journal, IClusterHealth health, RunSettings settings, TimeProvider clock)
+    ClusterHosts hosts, HostRun hostRun, IRunJournal? journal, IEtcdClusterClient health, RunSettings settings, TimeProvider clock)
 {
     /// <summary>Keys that were made beforehand; null: none.</summary>
-    public KeyStock? Keys { get; init; }
+    public KeyPool? Keys { get; init; }
 
     /// <param name="plan">The plan. Steps that an earlier run of it did are not done again.</param>
     /// <param name="cancellationToken">Stops at the next safe point: never between two files of one part.</param>
@@ -44,7 +44,7 @@ internal sealed class PlanRunner(
 
         // All hosts are connected to before any is locked, so that all that cannot be reached are told at once.
         var unreached = new HostFailures(events);
-        await ClusterLook.ForEachHostAsync(
+        await ParallelHosts.ForEachHostAsync(
             plan.Hosts.Select(h => h.Member), settings.ThrottleLimit, unreached.Events, hosts.OpenAsync, cancellationToken);
         if (unreached.Count > 0)
         {
@@ -102,10 +102,10 @@ internal sealed class PlanRunner(
 
     private static EtcdRunOutcome OutcomeOf(EtcdPlan plan, IReadOnlyList<EtcdPlanStepResult> results, string reason)
     {
-        bool IsRight(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
+        bool IsHealthy(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
         return plan.IsEmpty && reason.Length == 0 ? EtcdRunOutcome.Unchanged
-            : results.All(IsRight) && reason.Length == 0 ? EtcdRunOutcome.Completed
-            : results.Any(r => IsRight(r) && r.Step.HostName is not null) ? EtcdRunOutcome.Partial
+            : results.All(IsHealthy) && reason.Length == 0 ? EtcdRunOutcome.Completed
+            : results.Any(r => IsHealthy(r) && r.Step.HostName is not null) ? EtcdRunOutcome.Partial
             : EtcdRunOutcome.Failed;
     }
 
@@ -143,9 +143,9 @@ internal sealed class PlanRunner(
 
         await WorkstationAsync(planned.Staged, recorder, events, cancellationToken);
         var log = new OperationLog(events.Verbose, events.Warning);
-        var governor = new Governor(request.Topology, hosts, health, settings.Governor, log, clock);
-        await new MemberRunner(request, hosts, governor, recorder, failures, settings, clock)
-            .RunAsync(now, planned.Looks, cancellationToken);
+        var quorumGuard = new QuorumGuard(request.Topology, hosts, health, settings.QuorumGuard, log, clock);
+        await new MemberRunner(request, hosts, quorumGuard, recorder, failures, settings, clock)
+            .RunAsync(now, planned.Facts, cancellationToken);
         return failures.ToString();
     }
 

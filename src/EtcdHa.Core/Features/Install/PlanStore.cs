@@ -29,7 +29,7 @@ internal static class PlanStore
                 throw new EtcdPlanException("EtcdPlanFileExists", path);
             }
 
-            WorkstationFile.WriteWhole(path, text);
+            WorkstationFile.WriteAtomically(path, text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
         {

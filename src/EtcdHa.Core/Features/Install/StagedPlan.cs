@@ -13,11 +13,11 @@ internal sealed record StagedPlan(
 {
     /// <exception cref="EtcdCertificateException">What is there is wrong or has expired.</exception>
     public static StagedPlan Look(
-        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyStock? keys)
+        EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyPool? keys)
     {
         var folder = new StagingFolder(stagingPath) { Keys = keys };
         string[] configs = [.. members.Select(m => KubeadmConfigWriter.Write(topology, m))];
-        EtcdCertificateAuthority? authority = folder.Authority.Find(now);
+        EtcdCertificateAuthority? ca = folder.Ca.Find(now);
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
@@ -26,30 +26,30 @@ internal sealed record StagedPlan(
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
             .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
-            authority is not null ? null
-                : new("Create certificate authority", null, folder.AuthorityCertificatePath, EtcdChange.Created, "absent, with a new key")
+            ca is not null ? null
+                : new("Create certificate authority", null, folder.CaCertificatePath, EtcdChange.Created, "absent, with a new key")
                 {
-                    MakeAsync = (time, token) => folder.Authority.EnsureAsync(topology, time, token),
+                    MakeAsync = (time, token) => folder.Ca.EnsureAsync(topology, time, token),
                 },
             .. members.Zip(missing, (m, names) => Certificates(topology, m, folder, names)),
         ];
         return new StagedPlan(
             [.. steps.OfType<WorkstationStep>()],
             members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i]))).ToDictionary(m => m.Member.Name),
-            authority is null ? []
-                : [.. CertificateChecks.AuthorityWarnings(authority, topology.CertificateValidity, now), .. Ending(folder, members, now)]);
+            ca is null ? []
+                : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. Ending(folder, members, now)]);
 
         IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)
         {
             bool IsMissing(string file)
-                => file == KubeadmCertificates.AuthorityKeyFile ? authority is null : missing.Contains(file[..^".crt".Length]);
+                => file == KubeadmCertificates.CaKeyFile ? ca is null : missing.Contains(file[..^".crt".Length]);
             string[] all = [.. StagedMember.PlannedFiles(folder, member, StagedMember.GetsCaKey(stagingPath, topology, member))];
             var staged = StagedMember.ReadFiles(folder, member, all.Where(f => !IsMissing(f)))
                 .ToDictionary(f => f.RelativePath, f => f.Content);
-            if (authority is not null && all.Any(f => f == KubeadmCertificates.AuthorityCertificateFile && IsMissing(f)))
+            if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
                 // The member's copy is still to be made, and known already.
-                staged[KubeadmCertificates.AuthorityCertificateFile] = folder.Files.Read(folder.AuthorityCertificatePath);
+                staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
             // Without the cast null is an empty file.
@@ -62,7 +62,7 @@ internal sealed record StagedPlan(
     }
 
     /// <summary>Begins to make the keys of a staging folder that has no certificates yet.</summary>
-    public static KeyStock? BeginKeys(EtcdTopology topology, int members, string stagingPath)
+    public static KeyPool? BeginKeys(EtcdTopology topology, int members, string stagingPath)
         => new StagingFolder(stagingPath).HasCertificates
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 

@@ -18,24 +18,24 @@ internal static class StaticPodInstaller
     /// <c>KubeadmMissing</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: with <see cref="EtcdManifestGenerator.Kubeadm"/>.
     /// </exception>
     public static async Task<EtcdStaticPod> InstallAsync(
-        HostSession session, MemberSite site, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
+        HostSession session, MemberTarget target, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
         CancellationToken cancellationToken)
     {
         HostQuery<IReadOnlyList<CheckedFile>> check =
-            expected is null ? new("", _ => []) : MemberFilesChecker.Query(site, expected, tools.Now);
+            expected is null ? new("", _ => []) : MemberFilesChecker.Query(target, expected, tools.Now);
         var kubelet = new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
-        HostAnswer answer = await tools.LookAsync(session, [check, .. Queries(site), kubelet], cancellationToken);
-        RefuseWrongFiles(site, answer.Of(check));
-        foreach (string warning in Warnings(site, answer, kubeletIsConfigured: false))
+        HostAnswer answer = await tools.ObserveAsync(session, [check, .. Queries(target), kubelet], cancellationToken);
+        RefuseWrongFiles(target, answer.Of(check));
+        foreach (string warning in Warnings(target, answer, kubeletIsConfigured: false))
         {
             tools.Log.Warning(warning);
         }
 
         (string? kubeadm, string manifest) = generator == EtcdManifestGenerator.Kubeadm
-            ? await HostKubeadm.ManifestAsync(session, site, cancellationToken)
-            : (null, EtcdManifest.Write(site.Topology, site.Member));
+            ? await HostKubeadm.ManifestAsync(session, target, cancellationToken)
+            : (null, EtcdManifest.Write(target.Topology, target.Member));
         IReadOnlyList<StepChange> changes =
-            [.. Decide(site, answer, manifest).Where(c => c.Step is not MoveAsideStep || c.Change == EtcdChange.MovedAside)];
+            [.. Decide(target, answer, manifest).Where(c => c.Step is not MoveAsideStep || c.Change == EtcdChange.MovedAside)];
         await StaleData.MoveAsync(session, changes, tools, cancellationToken);
         StepChange[] files = [.. changes.Where(c => c.Step is not MoveAsideStep)];
         EtcdStepResult[] results =
@@ -50,59 +50,59 @@ internal static class StaticPodInstaller
 
         return new EtcdStaticPod
         {
-            Topology = site.Topology,
-            Member = site.Member,
-            StagingPath = site.StagingPath,
-            HostName = site.HostName,
+            Topology = target.Topology,
+            Member = target.Member,
+            StagingPath = target.StagingPath,
+            HostName = target.HostName,
             Path = MemberSteps.ManifestPath,
             Image = ManifestDifference.ImageOf(manifest) ?? "",
             Generator = generator,
             Steps = results,
-            Status = Summary.Of(results),
+            Status = ChangeSummary.Of(results),
             Duration = session.Elapsed,
         };
     }
 
     /// <summary>What a host must be asked for <see cref="Decide"/> and <see cref="Warnings"/>.</summary>
-    public static IReadOnlyList<HostQuery> Queries(MemberSite site)
+    public static IReadOnlyList<HostQuery> Queries(MemberTarget target)
         =>
         [
-            new HostQuery("") { Steps = MemberSteps.StaticPod(site.Topology, site.Member, "") }, ManifestFolder.Query,
-            HostEtcd.ManifestQuery, DataDirectoryState.Query(site.Topology, site.Member),
+            new HostQuery("") { Steps = MemberSteps.StaticPod(target.Topology, target.Member, "") }, ManifestFolder.Query,
+            HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
         ];
 
     /// <summary>What starting the member changes. Pure.</summary>
     /// <param name="manifest">Null: the one that is written here.</param>
     /// <exception cref="EtcdHostException"><c>EtcdMemberStopped</c>, and those of <see cref="StaleData.Decide"/>.</exception>
-    public static IReadOnlyList<StepChange> Decide(MemberSite site, HostAnswer answer, string? manifest = null)
+    public static IReadOnlyList<StepChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
     {
         if (answer.Of(HostEtcd.StoppedQuery) is not null)
         {
-            throw new EtcdHostException("EtcdMemberStopped", site.HostName, site.Member) { Subject = site.Member };
+            throw new EtcdHostException("EtcdMemberStopped", target.HostName, target.Member) { Subject = target.Member };
         }
 
-        string desired = InitialClusterState.For(site.Topology, manifest ?? EtcdManifest.Write(site.Topology, site.Member));
-        string kept = FoundingFlags.Keep(site.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
-        string wanted = site.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
+        string desired = InitialClusterState.For(target.Topology, manifest ?? EtcdManifest.Write(target.Topology, target.Member));
+        string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
+        string wanted = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
         return StaleData.Decide(
-            site, StepComparer.Compare(MemberSteps.StaticPod(site.Topology, site.Member, wanted), answer.State), answer);
+            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, wanted), answer.State), answer);
     }
 
     /// <param name="answer">Holds the kubelet's unit, too.</param>
-    public static IEnumerable<string> Warnings(MemberSite site, HostAnswer answer, bool kubeletIsConfigured)
+    public static IEnumerable<string> Warnings(MemberTarget target, HostAnswer answer, bool kubeletIsConfigured)
     {
         if (!kubeletIsConfigured && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning)
         {
-            yield return $"{site.HostName}: the kubelet is not running; etcd starts once it is (Install-EtcdKubeletService).";
+            yield return $"{target.HostName}: the kubelet is not running; etcd starts once it is (Install-EtcdKubeletService).";
         }
 
         if (answer.Of(ManifestFolder.Query) is { Others: { Count: > 0 } others })
         {
-            yield return $"{site.HostName}: the kubelet runs every file in the manifest folder, also {string.Join(", ", others)}.";
+            yield return $"{target.HostName}: the kubelet runs every file in the manifest folder, also {string.Join(", ", others)}.";
         }
     }
 
-    private static void RefuseWrongFiles(MemberSite site, IEnumerable<CheckedFile> files)
+    private static void RefuseWrongFiles(MemberTarget target, IEnumerable<CheckedFile> files)
     {
         string[] findings =
         [
@@ -112,7 +112,7 @@ internal static class StaticPodInstaller
         ];
         if (findings.Length > 0)
         {
-            throw new EtcdHostException("MemberFilesWrong", site.HostName, string.Join("; ", findings)) { Subject = site.Member };
+            throw new EtcdHostException("MemberFilesWrong", target.HostName, string.Join("; ", findings)) { Subject = target.Member };
         }
     }
 }

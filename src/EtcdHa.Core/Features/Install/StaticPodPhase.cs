@@ -11,18 +11,18 @@ internal sealed class StaticPodPhase : HostPhase
     public override string Doing => "Placing the manifest";
     public override bool StartsEtcd => true;
 
-    public override IEnumerable<HostQuery> Queries(MemberSite site) => StaticPodInstaller.Queries(site);
+    public override IEnumerable<HostQuery> Queries(MemberTarget target) => StaticPodInstaller.Queries(target);
 
-    public override IReadOnlyList<StepChange> Decide(MemberLook look, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
     {
-        findings.Warnings.AddRange(StaticPodInstaller.Warnings(look.Site, look.Answer, kubeletIsConfigured: true));
-        return StaticPodInstaller.Decide(look.Site, look.Answer);
+        findings.Warnings.AddRange(StaticPodInstaller.Warnings(facts.Target, facts.Answer, kubeletIsConfigured: true));
+        return StaticPodInstaller.Decide(facts.Target, facts.Answer);
     }
 
-    public override Task ApplyAsync(HostSession session, MemberSite site, StepTools tools, CancellationToken cancellationToken)
+    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        ExpectedFiles expected = StagedMember.Expect(site.StagingPath, site.Member, includesCaKey: false);
-        return StaticPodInstaller.InstallAsync(session, site, expected, EtcdManifestGenerator.Native, tools, cancellationToken);
+        ExpectedFiles expected = StagedMember.Expect(target.StagingPath, target.Member, includesCaKey: false);
+        return StaticPodInstaller.InstallAsync(session, target, expected, EtcdManifestGenerator.Native, tools, cancellationToken);
     }
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfStaticPod();

@@ -5,18 +5,18 @@ using EtcdHa.Core.Engine;
 namespace EtcdHa.Core.Features.Maintenance;
 
 /// <summary>The alarms of a running cluster. Each is cleared once what it was raised for is seen to be over, never before.</summary>
-internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health, Governor governor, RunEvents events)
+internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient health, QuorumGuard quorumGuard, RunEvents events)
 {
     // etcd raises NOSPACE again with the first write that would exceed the quota.
     private const double MostOfQuota = 0.9;
 
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: none serves. <c>EtcdAlarmsUnknown</c>.</exception>
     public static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(
-        IClusterHealth health, ClusterView view, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdTopology topology = view.Quorum.Topology;
         IReadOnlyList<(string MemberId, EtcdAlarmKind Alarm)> raised =
-            await health.CallAsync(topology, SpeakerOf(view), DataCare.Alarms, cancellationToken);
+            await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Alarms, cancellationToken);
         return
         [
             .. raised.Select(alarm => new EtcdAlarm
@@ -37,7 +37,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health
     public async Task ClearAsync(
         IReadOnlyList<EtcdAlarm> alarms, Func<CancellationToken, Task>? makeRoom, CancellationToken cancellationToken)
     {
-        await governor.LockAsync(topology.Members, cancellationToken);
+        await quorumGuard.LockAsync(topology.Members, cancellationToken);
         foreach (IGrouping<EtcdAlarmKind, EtcdAlarm> same in alarms.GroupBy(a => a.Alarm).OrderByDescending(g => g.Key))
         {
             if (same.Key == EtcdAlarmKind.NoSpace && makeRoom is not null)
@@ -45,11 +45,11 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health
                 await makeRoom(cancellationToken);
             }
 
-            ClusterView view = await governor.LookAsync(topology.Members, cancellationToken);
+            ClusterView view = await quorumGuard.ObserveAsync(topology.Members, cancellationToken);
             await RequireOverAsync(same.Key, view, cancellationToken);
             foreach (EtcdAlarm alarm in same)
             {
-                await health.CallAsync(topology, SpeakerOf(view), DataCare.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
+                await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
             }
 
             await RequireGoneAsync(same.Key, view, cancellationToken);
@@ -63,9 +63,9 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health
         long keep, Defragmentation defragmentation, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
     {
         events.Progress(null, "Compacting");
-        EtcdMember speaker = SpeakerOf(await governor.LookAsync([], cancellationToken));
-        long oldest = await health.CallAsync(topology, speaker, DataCare.Compact(keep), cancellationToken);
-        events.Verbose($"{speaker}: compacted up to revision {oldest}");
+        EtcdMember endpoint = EndpointOf(await quorumGuard.ObserveAsync([], cancellationToken));
+        long oldest = await health.CallAsync(topology, endpoint, EtcdMaintenance.Compact(keep), cancellationToken);
+        events.Verbose($"{endpoint}: compacted up to revision {oldest}");
         await defragmentation.RunAsync(topology.Members, ended, cancellationToken);
     }
 
@@ -91,7 +91,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health
         IReadOnlyList<EtcdAlarm> left = await ListAsync(health, view, cancellationToken);
         if (left.Count == 0)
         {
-            await health.CallAsync(topology, SpeakerOf(view), DataCare.Write, cancellationToken);
+            await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Write, cancellationToken);
             left = await ListAsync(health, view, cancellationToken);
         }
 
@@ -108,7 +108,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health
         try
         {
             IReadOnlyList<(string Prefix, long Keys)> all =
-                await health.CallAsync(topology, SpeakerOf(view), DataCare.Prefixes, cancellationToken);
+                await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Prefixes, cancellationToken);
             return "; most keys: " + string.Join(", ", all.Take(3).Select(p => FormattableString.Invariant($"{p.Prefix} ({p.Keys})")));
         }
         catch (EtcdClusterException)
@@ -139,7 +139,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IClusterHealth health
     }
 
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
-    private static EtcdMember SpeakerOf(ClusterView view) => view.Speaker
+    private static EtcdMember EndpointOf(ClusterView view) => view.Endpoint
         ?? throw new EtcdClusterException("EtcdMembersUnknown", view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
         {
             Subject = view.Quorum,

@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Features.Maintenance;
 
 /// <summary>Defragments the members' databases, one after the other, the leader last, and only while all others are well.</summary>
 internal sealed class Defragmentation(
-    EtcdTopology topology, ClusterHosts hosts, Governor governor, DefragmentationSettings settings, RunEvents events, TimeProvider clock)
+    EtcdTopology topology, ClusterHosts hosts, QuorumGuard quorumGuard, DefragmentationSettings settings, RunEvents events,
+    TimeProvider clock)
 {
     // systemd kills what does not end by itself after a minute and a half.
     private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
@@ -46,7 +47,7 @@ internal sealed class Defragmentation(
     public Task RunAsync(IReadOnlyList<EtcdMember> members, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
     {
         bool isFirst = true;
-        return governor.RollAsync(
+        return quorumGuard.RollAsync(
             members,
             async (member, token) =>
             {
@@ -67,7 +68,7 @@ internal sealed class Defragmentation(
 
     private async Task<EtcdDefragmentation> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        EtcdDefragmentation before = Of(await governor.LookAsync([member], cancellationToken), member);
+        EtcdDefragmentation before = Of(await quorumGuard.ObserveAsync([member], cancellationToken), member);
         long data = before.InUse ?? before.SizeBefore;
         HostSession? session = null;
         try
@@ -85,7 +86,7 @@ internal sealed class Defragmentation(
         if (settings.IsOffline)
         {
             long start = clock.GetTimestamp();
-            await MemberRestart.RunAsync(governor, session!, topology, member, cancellationToken, isDefragmented: true);
+            await MemberRestart.RunAsync(quorumGuard, session!, topology, member, cancellationToken, isDefragmented: true);
             took = clock.GetElapsedTime(start);
         }
         else if (data / _bytesPerSecond > settings.LongestSilence.TotalSeconds)
@@ -101,7 +102,7 @@ internal sealed class Defragmentation(
                     .ThrowIfFailed().Answer.Value("ended") is not null;
             try
             {
-                took = await governor.DefragmentAsync(member, cancellationToken);
+                took = await quorumGuard.DefragmentAsync(member, cancellationToken);
             }
             finally
             {
@@ -114,14 +115,14 @@ internal sealed class Defragmentation(
             _bytesPerSecond = data / took.TotalSeconds;
         }
 
-        ClusterView after = await governor.LookAsync([], cancellationToken);
+        ClusterView after = await quorumGuard.ObserveAsync([], cancellationToken);
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
     // The host of who leads now saves the data, and this one's run says so, where its last one was ended.
     private async Task SaveAgainAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        EtcdMember leader = (await governor.LookAsync([], cancellationToken)).Speaker ?? member;
+        EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
         foreach (EtcdMember host in new[] { leader, member }.DistinctBy(m => m.Name))
         {
             HostSession session = await hosts.OpenAsync(host, cancellationToken);
@@ -137,7 +138,7 @@ internal sealed class Defragmentation(
             answer.Rows("free", 2).FirstOrDefault() is [{ } blocks, { } size]
                 ? long.Parse(blocks, CultureInfo.InvariantCulture) * long.Parse(size, CultureInfo.InvariantCulture)
                 : throw answer.Unreadable());
-        long free = await session.AskAsync(query, cancellationToken);
+        long free = await session.QueryAsync(query, cancellationToken);
         if (free < needed)
         {
             (string has, string needs) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));

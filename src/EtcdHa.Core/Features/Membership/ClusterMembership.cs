@@ -26,11 +26,11 @@ namespace EtcdHa.Core.Features.Membership;
 /// ever.</summary>
 /// <param name="request">The topology as it is to be, or for a removal as it is; its one member is the one that changes.</param>
 internal sealed class ClusterMembership(
-    PlanRequest request, ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IClusterHealth health, RunSettings settings,
+    PlanRequest request, ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IEtcdClusterClient health, RunSettings settings,
     RunEvents events, TimeProvider clock)
 {
-    private readonly Governor _governor = new(
-        request.Topology, hosts, health, settings.Governor, new OperationLog(events.Verbose, events.Warning), clock);
+    private readonly QuorumGuard _quorumGuard = new(
+        request.Topology, hosts, health, settings.QuorumGuard, new OperationLog(events.Verbose, events.Warning), clock);
 
     private bool _isRecorded;
 
@@ -45,16 +45,17 @@ internal sealed class ClusterMembership(
 
     /// <summary>Whether the member can be started on its host, as by <c>Test-EtcdHost</c>; what keeps it from that is told.</summary>
     /// <exception cref="EtcdHostException"><c>EtcdUpgradeSkips</c>, <c>EtcdDowngraded</c>: its etcd may not join the others'.</exception>
-    public async Task<bool> IsHostFitAsync(CancellationToken cancellationToken)
+    public async Task<bool> PassesPreflightAsync(CancellationToken cancellationToken)
     {
         await RequireSafeJoinAsync(cancellationToken);
-        return await new ClusterInstaller(hosts, hostRun, journal, health, settings, clock).AreFitAsync(
+        return await new ClusterInstaller(hosts, hostRun, journal, health, settings, clock).PassPreflightAsync(
             request with { Settings = request.Settings with { StaleData = EtcdStaleData.MoveAside } }, events, cancellationToken);
     }
 
     /// <summary>Whether the member's host has data of this very cluster.</summary>
     public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)
-        => (await _governor.SeeAsync(Member, cancellationToken)).Data.Owner is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
+        => (await _quorumGuard.ObserveHostAsync(
+            Member, cancellationToken)).Data.Owner is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
 
     /// <summary>Prepares the member's host, adds it, starts it, and lets it vote. What an earlier run did is not done again.</summary>
     /// <param name="catchUp">Time the new member has to get the cluster's data.</param>
@@ -76,7 +77,7 @@ internal sealed class ClusterMembership(
                 await LockAsync(token);
                 events.Progress(Member, "Adding it as a learner");
                 var added = new LearnerAdded(Member.PeerUrl(Topology));
-                await _governor.ChangeMembersAsync(added, new Disturbance(EtcdQuorumStep.Add, []), token);
+                await _quorumGuard.ChangeMembersAsync(added, new Disruption(EtcdQuorumStep.Add, []), token);
             },
         };
         if (!await InstallAsync(installer, checkHost: true, cancellationToken))
@@ -87,9 +88,9 @@ internal sealed class ClusterMembership(
 
         await LockAsync(cancellationToken);
         MemberId = (await AwaitDataAsync(catchUp, cancellationToken)).Id!;
-        await _governor.ChangeMembersAsync(
-            new LearnerPromoted(MemberId), new Disturbance(EtcdQuorumStep.Promote, Member), cancellationToken);
-        return await LookUntilAsync(Serves, cancellationToken);
+        await _quorumGuard.ChangeMembersAsync(
+            new LearnerPromoted(MemberId), new Disruption(EtcdQuorumStep.Promote, Member), cancellationToken);
+        return await ObserveUntilAsync(Serves, cancellationToken);
     }
 
     /// <summary>Has the member's peers reach it at its new address, and restarts it there. Its certificates name that address
@@ -107,15 +108,15 @@ internal sealed class ClusterMembership(
         await RequireSameHostAsync(id, cancellationToken);
         await LockAsync(cancellationToken);
         var failures = new HostFailures(events);
-        await RequireWaysAsync(failures.Events, cancellationToken);
+        await RequireReachableAsync(failures.Events, cancellationToken);
         EtcdMember old = before.Members.First(m => m.Name == Member.Name);
         string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
         IReadOnlyList<MemberRenewal> found = failures.Count > 0 ? []
-            : await certificates.LookAsync([old], names, TimeSpan.Zero, failures.Events, cancellationToken);
+            : await certificates.ObserveAsync([old], names, TimeSpan.Zero, failures.Events, cancellationToken);
         MemberRenewal[] due = [.. found.Where(r => r.Names.Count > 0)];
         if (due.Any(r => r.Source == RenewalSource.Requests))
         {
-            string key = new StagingFolder(request.StagingPath).AuthorityKeyPath;
+            string key = new StagingFolder(request.StagingPath).CaKeyPath;
             throw new EtcdCertificateException("CertificateAuthorityKeyMissing", key, Member.Name, string.Join(", ", names));
         }
 
@@ -126,10 +127,10 @@ internal sealed class ClusterMembership(
 
         // It answers at the old address until it restarts.
         events.Progress(Member, "Telling its peers");
-        var governor = new Governor(
-            before, hosts, health, settings.Governor, new OperationLog(events.Verbose, events.Warning), clock);
-        var restart = new Disturbance(EtcdQuorumStep.Restart, old);
-        await governor.ChangeMembersAsync(new MemberMoved(id, Member.PeerUrl(Topology)), restart, cancellationToken);
+        var quorumGuard = new QuorumGuard(
+            before, hosts, health, settings.QuorumGuard, new OperationLog(events.Verbose, events.Warning), clock);
+        var restart = new Disruption(EtcdQuorumStep.Restart, old);
+        await quorumGuard.ChangeMembersAsync(new MemberMoved(id, Member.PeerUrl(Topology)), restart, cancellationToken);
         return await RestartAsync(id, cancellationToken);
     }
 
@@ -142,7 +143,7 @@ internal sealed class ClusterMembership(
         MemberId = id;
         var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock) { Ready = LockAsync };
         return await InstallAsync(installer, checkHost: false, cancellationToken)
-            ? await LookUntilAsync(Serves, cancellationToken) : null;
+            ? await ObserveUntilAsync(Serves, cancellationToken) : null;
     }
 
     /// <summary>Tells where members do not have the same data: that may be older than the change.</summary>
@@ -167,15 +168,15 @@ internal sealed class ClusterMembership(
     {
         MemberId = id;
         await LockAsync(cancellationToken);
-        await _governor.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
+        await _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
         events.Progress(Member, "Removing it from the cluster");
         if (!onlyDead)
         {
-            return await _governor.RemoveAsync(Member, id, cancellationToken);
+            return await _quorumGuard.RemoveAsync(Member, id, cancellationToken);
         }
 
-        return await _governor.ChangeMembersAsync(
-            new MemberRemoved(id), new Disturbance(EtcdQuorumStep.Remove, Member), cancellationToken,
+        return await _quorumGuard.ChangeMembersAsync(
+            new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, Member), cancellationToken,
             view => view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
                 ? new EtcdClusterException("EtcdMemberServes", Member.Name) { Subject = back }
                 : null);
@@ -185,13 +186,13 @@ internal sealed class ClusterMembership(
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdAlarmNotCleared</c>.</exception>
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
     {
-        ClusterView view = await _governor.LookAsync([], cancellationToken);
+        ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         EtcdAlarm[] corrupt =
             [.. (await ClusterAlarms.ListAsync(health, view, cancellationToken)).Where(a => a.Alarm == EtcdAlarmKind.Corrupt)];
         if (corrupt.Length > 0)
         {
             hosts.Begin(hostRun);
-            await new ClusterAlarms(Topology, health, _governor, events).ClearAsync(corrupt, null, cancellationToken);
+            await new ClusterAlarms(Topology, health, _quorumGuard, events).ClearAsync(corrupt, null, cancellationToken);
         }
     }
 
@@ -214,7 +215,7 @@ internal sealed class ClusterMembership(
         try
         {
             HostSession session = await hosts.OpenAsync(Member, cancellationToken);
-            HostEtcd seen = await _governor.SeeAsync(Member, cancellationToken);
+            HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
             if (seen.Data.Owner == EtcdDataOwner.AnotherCluster && isForGood)
             {
                 events.Warning($"{session.HostName} was left as it is: {seen.Data.Text}.");
@@ -227,7 +228,7 @@ internal sealed class ClusterMembership(
             }
 
             // Another run may have brought the member back meanwhile, or the address is one of another member's host.
-            EtcdQuorum now = (await LookUntilAsync(view => view.Quorum.IsListKnown, cancellationToken)).Quorum;
+            EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsListKnown, cancellationToken)).Quorum;
             if (!now.IsListKnown)
             {
                 throw new EtcdClusterException("EtcdMembersUnknown", Topology, string.Join("; ", now.Problems)) { Subject = now };
@@ -238,9 +239,9 @@ internal sealed class ClusterMembership(
                 throw new EtcdHostException("HostDataInUse", session.HostName, still.Name) { Subject = still };
             }
 
-            MemberState state = await session.AskAsync(MemberState.Query(Topology, Member, options), cancellationToken);
+            MemberState state = await session.QueryAsync(MemberState.Query(Topology, Member, options), cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, state, settings.Governor.Stop, hostRun.Log, cancellationToken, onlyData: !isForGood);
+                session, Topology, state, settings.QuorumGuard.Stop, hostRun.Log, cancellationToken, onlyData: !isForGood);
         }
         catch (EtcdSshException e)
         {
@@ -257,8 +258,8 @@ internal sealed class ClusterMembership(
         using StagingLock held = StagingLock.Take(request.StagingPath);
         var folder = new StagingFolder(request.StagingPath);
         StagedTopology.Write(topology, request.StagingPath);
-        await ClusterLook.ForEachHostAsync(
-            topology.Members.Where(m => m.Name != Member.Name), settings.ThrottleLimit, events with { HostFailed = NotTold },
+        await ParallelHosts.ForEachHostAsync(
+            topology.Members.Where(m => m.Name != Member.Name), settings.ThrottleLimit, events with { HostFailed = WarnNotUpdated },
             async (member, token) =>
             {
                 string text = KubeadmConfigWriter.Write(topology, member);
@@ -273,7 +274,7 @@ internal sealed class ClusterMembership(
             },
             cancellationToken);
 
-        void NotTold(EtcdMember member, Exception error)
+        void WarnNotUpdated(EtcdMember member, Exception error)
             => events.Warning(
                 $"{member}: its kubeadmcfg.yaml still names the old members ({error.Message}). Install-EtcdCluster mends it.");
     }
@@ -281,7 +282,7 @@ internal sealed class ClusterMembership(
     // A learner that never started has no name in the list. It is of no use, and no other could join beside it.
     private async Task UndoAsync(CancellationToken cancellationToken)
     {
-        ClusterView view = await _governor.LookAsync([], cancellationToken);
+        ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         if (view.Find(Member) is { IsLearner: true, Id: { } id } added && added.Name == id)
         {
             await RemoveAsync(id, onlyDead: true, cancellationToken);
@@ -304,18 +305,18 @@ internal sealed class ClusterMembership(
     private bool Serves(ClusterView view) => view.Find(Member) is { Service: EtcdMemberService.Serving };
 
     // The last look, where the time is over.
-    private async Task<ClusterView> LookUntilAsync(Func<ClusterView, bool> isRight, CancellationToken cancellationToken)
+    private async Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isRight, CancellationToken cancellationToken)
     {
         long start = clock.GetTimestamp();
         while (true)
         {
-            ClusterView view = await _governor.LookAsync([], cancellationToken);
+            ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
             if (isRight(view) || clock.GetElapsedTime(start) >= settings.HealthTimeout)
             {
                 return view;
             }
 
-            await Task.Delay(settings.Governor.Pause, clock, cancellationToken);
+            await Task.Delay(settings.QuorumGuard.Pause, clock, cancellationToken);
         }
     }
 
@@ -323,7 +324,7 @@ internal sealed class ClusterMembership(
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await hosts.OpenAsync(Member, cancellationToken);
-        HostEtcd seen = await _governor.SeeAsync(Member, cancellationToken);
+        HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
         string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
@@ -338,17 +339,17 @@ internal sealed class ClusterMembership(
     }
 
     // Every other host tries a real connection to where the member is to listen. Nobody does yet: it is refused by the host itself.
-    private Task RequireWaysAsync(RunEvents told, CancellationToken cancellationToken)
+    private Task RequireReachableAsync(RunEvents told, CancellationToken cancellationToken)
     {
-        var wanted = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
-        string script = HostQuery.Join([ReachabilityCheck.Script([(wanted.Member, wanted.Port)])], mayFail: true);
-        return ClusterLook.ForEachHostAsync(
+        var desired = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
+        string script = HostQuery.Join([ReachabilityCheck.Script([(desired.Member, desired.Port)])], mayFail: true);
+        return ParallelHosts.ForEachHostAsync(
             Topology.Members.Where(m => m.Name != Member.Name), settings.ThrottleLimit, told,
             async (other, token) =>
             {
                 HostSession session = await hosts.OpenAsync(other, token);
                 RemoteOutput answer = await session.RunAsync("try a connection", script, TimeSpan.FromSeconds(30), token);
-                CheckResult way = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [wanted]).Single();
+                CheckResult way = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
                 if (way.Severity == EtcdCheckSeverity.Error)
                 {
                     throw new EtcdHostException("HostNotFit", session.HostName, $"{way.Finding}. {way.Remedy}") { Subject = other };
@@ -358,7 +359,7 @@ internal sealed class ClusterMembership(
     }
 
     private Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        _governor.RequireAsync(
+        _quorumGuard.RequireAsync(
             Topology.Members,
             (name, topology, member, host) => NextStartRule.ForceNewCluster(name, topology, member, host)
                 ?? (member.Name == Member.Name ? NextStartRule.WithNewManifest(name, topology, member, host) : null),
@@ -367,8 +368,8 @@ internal sealed class ClusterMembership(
 
     private async Task RequireVersionAsync(CancellationToken cancellationToken)
     {
-        var absent = new HostEtcd([], [], IsKubeletRunning: true, Manifest: null, new DataDirectoryJudgement(EtcdDataOwner.None, ""));
-        ClusterView view = await _governor.LookAsync([], cancellationToken);
+        var absent = new HostEtcd([], [], IsKubeletRunning: true, Manifest: null, new DataOwnership(EtcdDataOwner.None, ""));
+        ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         if (RestartRule.Refusal(hosts.NameOf(Member), Member, EtcdManifest.Write(Topology, Member), absent, view) is { } refusal)
         {
             throw refusal;
@@ -378,7 +379,7 @@ internal sealed class ClusterMembership(
     private async Task LockAsync(CancellationToken cancellationToken)
     {
         hosts.Begin(hostRun);
-        await _governor.LockAsync([Member], cancellationToken);
+        await _quorumGuard.LockAsync([Member], cancellationToken);
         if (!_isRecorded)
         {
             _isRecorded = true;
@@ -387,24 +388,24 @@ internal sealed class ClusterMembership(
     }
 
     // etcd promotes from 90 % of the leader's index on, which may be far behind; and few entries may be much data.
-    private static ulong MostBehind(ulong wanted) => Math.Clamp(wanted / 100, 10, 1000);
+    private static ulong MostBehind(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> AwaitDataAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         long start = clock.GetTimestamp();
         while (true)
         {
-            ClusterView view = await _governor.LookAsync([], cancellationToken);
+            ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
             EtcdQuorumMember? found = view.Find(Member);
             ulong has = found?.Health?.RaftIndex ?? 0;
-            ulong wanted = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
-            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && has + MostBehind(wanted) >= wanted))
+            ulong desired = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
+            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && has + MostBehind(desired) >= desired))
             {
                 return found;
             }
 
             string how = found?.Health is { Healthy: true }
-                ? string.Create(CultureInfo.InvariantCulture, $"{has} of {wanted} entries, {100 * has / Math.Max(1, wanted)} %")
+                ? string.Create(CultureInfo.InvariantCulture, $"{has} of {desired} entries, {100 * has / Math.Max(1, desired)} %")
                 : found?.Reason ?? "the cluster does not tell of it";
             events.Progress(Member, $"Waiting until it has the cluster's data: {how}");
             if (clock.GetElapsedTime(start) >= limit)
@@ -412,7 +413,7 @@ internal sealed class ClusterMembership(
                 throw new EtcdTimeoutException("EtcdNotCaughtUp", Member.Name, limit.TotalSeconds, how) { Subject = Member };
             }
 
-            await Task.Delay(settings.Governor.Pause, clock, cancellationToken);
+            await Task.Delay(settings.QuorumGuard.Pause, clock, cancellationToken);
         }
     }
 }

@@ -26,7 +26,7 @@ internal static class LostMemberKeys
         var isLost = new HostQuery<bool>(
             $"for key in {PosixShell.Join([.. keys])}; do [ -f \"$key\" ] || echo 'lost|key'; done",
             answer => answer.Values("lost").Length > 0);
-        if (await (await hosts.OpenAsync(member, cancellationToken)).AskAsync(isLost, cancellationToken))
+        if (await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(isLost, cancellationToken))
         {
             using StagingLock held = StagingLock.Take(stagingPath);
             await folder.Certificates(topology, member, now).EnsureAsync(CertificateReplacement.Wrong, cancellationToken);

@@ -16,11 +16,11 @@ internal sealed class AddressCheck : IHostCheck
     {
         IPAddress[] own = [.. answer.Values("address").Where(a => IPAddress.TryParse(a, out _)).Select(IPAddress.Parse)];
         string others = string.Join(", ", own.Where(a => !IPAddress.IsLoopback(a) && !a.IsIPv6LinkLocal).AsEnumerable());
-        string wanted = subject.Member.Address;
-        yield return own.Length == 0 ? Untold(EtcdHostCheckKind.Address, "its addresses")
-            : own.Contains(IPAddress.Parse(wanted)) ? Pass(EtcdHostCheckKind.Address, $"{wanted} is one of the host's addresses")
+        string desired = subject.Member.Address;
+        yield return own.Length == 0 ? Unknown(EtcdHostCheckKind.Address, "its addresses")
+            : own.Contains(IPAddress.Parse(desired)) ? Pass(EtcdHostCheckKind.Address, $"{desired} is one of the host's addresses")
             : Error(
-                EtcdHostCheckKind.Address, $"{wanted} is none of the host's addresses ({others}), so etcd cannot listen on it",
+                EtcdHostCheckKind.Address, $"{desired} is none of the host's addresses ({others}), so etcd cannot listen on it",
                 "Give the member the address of the host's own interface, or its SSH target the right host; "
                     + "an address that is translated on the way does not serve.");
     }

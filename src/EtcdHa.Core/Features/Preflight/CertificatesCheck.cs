@@ -41,7 +41,7 @@ internal sealed class CertificatesCheck : IHostCheck
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Certificates;
         return finding.Kind switch
         {
-            FileFindingKind.Authority => Error(
+            FileFindingKind.Ca => Error(
                 Kind, text, "Use the staging folder this host's cluster was built with; "
                     + "or, if that cluster is to go, move its certificates aside on the host."),
             FileFindingKind.Unexpected => Warn(Kind, text, "Remove it by hand, unless it belongs there."),

@@ -35,6 +35,6 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     }
 
     /// <summary>The host's answer holds nothing about it: a program of the host failed.</summary>
-    public static CheckResult Untold(EtcdHostCheckKind check, string what)
+    public static CheckResult Unknown(EtcdHostCheckKind check, string what)
         => Warn(check, $"the host does not tell {what}", "Look at it by hand.");
 }

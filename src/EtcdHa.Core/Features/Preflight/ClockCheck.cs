@@ -14,7 +14,7 @@ internal static class ClockCheck
     {
         TimeSpan[] offsets = [.. samples.OfType<ClockSample>().Select(s => s.Offset).Order()];
         return [.. samples.Select(s => s is null
-            ? [Untold(EtcdHostCheckKind.Clock, "its time")]
+            ? [Unknown(EtcdHostCheckKind.Clock, "its time")]
             : (IReadOnlyList<CheckResult>)[.. OfHost(s, offsets[(offsets.Length - 1) / 2], offsets.Length)])];
     }
 

@@ -17,16 +17,16 @@ internal sealed class DataDirectoryCheck : IHostCheck
         string directory = subject.Topology.DataDirectory;
         if (answer.Value("data") is null)
         {
-            return [Untold(EtcdHostCheckKind.DataDirectory, $"what is in {directory}") with { Target = directory }];
+            return [Unknown(EtcdHostCheckKind.DataDirectory, $"what is in {directory}") with { Target = directory }];
         }
 
         DataDirectoryState found = answer.Of(DataDirectoryState.Query(subject.Topology, subject.Member));
-        DataDirectoryJudgement judgement = DataDirectoryJudgement.Of(subject.Topology, subject.Member, found);
+        DataOwnership evaluation = DataOwnership.Of(subject.Topology, subject.Member, found);
         bool isBuilt = answer.State.Paths[MemberSteps.ManifestPath].Kind == PathKind.File;
-        return [Judge(subject, judgement, found, isBuilt) with { Target = found.Path, Value = judgement.Owner }];
+        return [Evaluate(subject, evaluation, found, isBuilt) with { Target = found.Path, Value = evaluation.Owner }];
     }
 
-    private static CheckResult Judge(PreflightSubject subject, DataDirectoryJudgement judgement, DataDirectoryState found, bool isBuilt)
+    private static CheckResult Evaluate(PreflightSubject subject, DataOwnership evaluation, DataDirectoryState found, bool isBuilt)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DataDirectory;
         EtcdStaleData how = subject.Options.StaleData;
@@ -35,17 +35,17 @@ internal sealed class DataDirectoryCheck : IHostCheck
             return Of(Kind, mount.Refusal(subject.HostName, subject.Member), subject.HostName);
         }
 
-        string text = judgement.Text;
+        string text = evaluation.Text;
         string move = isBuilt
             ? "Name the staging folder the cluster on the host was built with (-StagingPath). "
                 + "If it is to go, Uninstall-EtcdMember takes it off and moves its data aside."
             : "If that data counts, find out where it belongs first. "
                 + "Else move the directory aside, as Install-EtcdCluster -StaleData MoveAside does; never start etcd on it.";
-        return judgement.Owner switch
+        return evaluation.Owner switch
         {
             EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "holds no member" : "is not there yet")}"),
             EtcdDataOwner.ThisMember when isBuilt => Pass(Kind, text),
-            EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || judgement.IsListed || EtcdIds.AreUnique(subject.Topology)
+            EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || evaluation.IsListed || EtcdIds.AreUnique(subject.Topology)
                 => Inform(Kind, text + ". No manifest is there; etcd goes on with it"),
             _ when how == EtcdStaleData.MoveAside && !isBuilt => Inform(Kind, text + ". It is moved aside, as asked for"),
             EtcdDataOwner.Unknown when isBuilt && how == EtcdStaleData.MoveAside => Warn(Kind, text, "Repair-EtcdMember moves it aside."),

@@ -54,7 +54,7 @@ internal static class DiskLatencyCheck
         if (times.Length == 0)
         {
             return answer.Value("latency-low") is not null ? Pass(Kind, "each of 100 small writes is on the disk within 10 ms")
-                : Untold(Kind, "how long its disk takes to sync a write");
+                : Unknown(Kind, "how long its disk takes to sync a write");
         }
 
         double percentile = Within(0.99), ninety = Within(0.9);

@@ -34,7 +34,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
             long own = path == subject.Topology.DataDirectory ? held : 0;
             yield return (numbers is [{ } blocks, { } size, { } inodes, { } allInodes]
                 ? OfPath(subject, path, blocks * size, own, allInodes == 0 ? null : inodes)
-                : Untold(EtcdHostCheckKind.DiskSpace, "how much is free for " + path)) with
+                : Unknown(EtcdHostCheckKind.DiskSpace, "how much is free for " + path)) with
             { Target = path };
         }
     }
@@ -43,7 +43,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DiskSpace;
         bool isData = path == subject.Topology.DataDirectory;
-        (long needed, long wanted) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
+        (long needed, long desired) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
             : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
             : (4 * MiB, 16 * MiB);
         string told = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
@@ -52,11 +52,11 @@ internal sealed class DiskSpaceCheck : IHostCheck
             ? Error(Kind, $"{told}; {Size(needed)} and {NoInodes} inodes are the least", $"{room}.")
             : inodes < FewInodes
                 ? Warn(Kind, $"{told}: few inodes", $"Remove files from the file system of {path}, or make it anew with more inodes.")
-            : free + held >= wanted ? Pass(Kind, told)
+            : free + held >= desired ? Pass(Kind, told)
             : isData ? Warn(
-                Kind, $"{told}; {Size(wanted)} are advised, three times etcd's quota: database, snapshots, defragmentation",
+                Kind, $"{told}; {Size(desired)} are advised, three times etcd's quota: database, snapshots, defragmentation",
                 $"{room}, or lower {EtcdQuota.Flag}.")
-            : Warn(Kind, $"{told}; {Size(wanted)} are advised", $"{room}.");
+            : Warn(Kind, $"{told}; {Size(desired)} are advised", $"{room}.");
         return result with { Value = free };
     }
 

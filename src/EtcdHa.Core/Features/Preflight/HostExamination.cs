@@ -32,7 +32,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
     public ClockSample? Clock { get; private set; }
 
     /// <summary>The one look. A host that cannot be looked at is a result, not an exception.</summary>
-    public async Task LookAsync(CancellationToken cancellationToken)
+    public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         if (host.Session is not { } session)
         {
@@ -50,7 +50,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         DateTimeOffset asked = clock.GetUtcNow();
         try
         {
-            Look = await session.AskAsync(queries, cancellationToken, mayFail: true, host.Known);
+            Look = await session.QueryAsync(queries, cancellationToken, mayFail: true, host.Known);
             Clock = ClockSample.Of(asked, clock.GetUtcNow(), Look.Values("clock"));
         }
         catch (EtcdHaException e)

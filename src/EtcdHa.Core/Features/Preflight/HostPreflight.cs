@@ -27,7 +27,7 @@ internal static class HostPreflight
         try
         {
             progress("looking at the hosts");
-            await Task.WhenAll(examinations.Select(e => e.LookAsync(cancellationToken)));
+            await Task.WhenAll(examinations.Select(e => e.ObserveAsync(cancellationToken)));
             progress("trying connections, timing writes");
             await Task.WhenAll(examinations.Select(e => e.ProbeAsync(
                 Ports(e, examinations).Select(other => (other.Host.Subject.Member, other.Port)), cancellationToken)));

@@ -39,35 +39,35 @@ internal static class ImageCheck
         CheckResult result = failure is { ErrorId: "ImageToolMissing" }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
             : tool is null ? Inform(Kind, "not looked for, as it is not clear which container runtime is to have it")
-            : Judge(Kind, tool, image, answer, "", "bring the image to the host, such as with ctr -n k8s.io images import");
+            : Evaluate(Kind, tool, image, answer, "", "bring the image to the host, such as with ctr -n k8s.io images import");
         return result with { Target = image };
     }
 
     /// <summary>The sandbox image; nothing where it is not known, or no program can be asked.</summary>
     public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
         => ToolOf(subject, look) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
-            ? [Judge(
+            ? [Evaluate(
                 EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox,
                 $"have the runtime take the image from a registry the host reaches ({runtime.SandboxSetting}) and restart it") with
                 { Target = image }]
             : [];
 
-    private static string? SandboxImage(PreflightSubject subject, FoundRuntime? runtime)
+    private static string? SandboxImage(PreflightSubject subject, ObservedRuntime? runtime)
         => runtime is null ? null : ImagePuller.SandboxImage(runtime, subject.Topology);
 
     private static string Script(ImageTool tool, string image) => $$"""
-        {{tool.LookScript(image)}}{{ImageTool.TellFound}}
+        {{tool.QueryScript(image)}}{{ImageTool.TellFound}}
         [ -n "$found" ] || printf 'registry|%s\n' "$(connect {{PosixShell.Join(Registry(image).Host, Registry(image).Port)}})"
 
         """.ReplaceLineEndings("\n");
 
-    private static CheckResult Judge(
+    private static CheckResult Evaluate(
         EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string wayOut)
     {
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null or not "")
         {
-            return found is null ? Untold(kind, "whether it has the image") : Pass(kind, $"{image} is there", ImageTool.DigestIn(found));
+            return found is null ? Unknown(kind, "whether it has the image") : Pass(kind, $"{image} is there", ImageTool.DigestIn(found));
         }
 
         (string host, string port) = Registry(image);
@@ -110,12 +110,12 @@ internal static class ImageCheck
             : r)];
     }
 
-    private static (ImageTool? Tool, FoundRuntime? Runtime, EtcdHostException? Failure) ToolOf(PreflightSubject subject, HostAnswer look)
+    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(PreflightSubject subject, HostAnswer look)
     {
         try
         {
             KubeletFacts facts = look.Of(KubeletFacts.Query);
-            (ImageTool tool, FoundRuntime? runtime) = ImagePuller.Choose(subject, facts, []);
+            (ImageTool tool, ObservedRuntime? runtime) = ImagePuller.Choose(subject, facts, []);
             return (tool, runtime, null);
         }
         catch (EtcdHostException e)

@@ -28,7 +28,7 @@ internal sealed class InotifyCheck : IHostCheck
             .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];
         if (told is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])
         {
-            yield return Untold(Kind, "its limits of inotify");
+            yield return Unknown(Kind, "its limits of inotify");
             yield break;
         }
 

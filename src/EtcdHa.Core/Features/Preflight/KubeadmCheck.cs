@@ -18,12 +18,12 @@ internal sealed class KubeadmCheck : IHostCheck
             + "another one may write another manifest or refuse the configuration.";
         bool isNeeded = subject.Options.Generator == EtcdManifestGenerator.Kubeadm;
         string? version = answer.Value("kubeadm");
-        string wanted = subject.Topology.KubernetesVersion;
-        string other = $"{(version is "" ? "of an unknown version" : version)}, the topology's is {wanted}";
+        string desired = subject.Topology.KubernetesVersion;
+        string other = $"{(version is "" ? "of an unknown version" : version)}, the topology's is {desired}";
         yield return version is null && isNeeded
             ? CheckResult.Of(Kind, new EtcdHostException("KubeadmMissing", subject.HostName), subject.HostName)
             : version is null ? Inform(Kind, "not on the host; the manifest is written without it")
-            : KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(wanted) ? Pass(Kind, version, version)
+            : KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(desired) ? Pass(Kind, version, version)
             : (isNeeded ? Warn(Kind, other, Remedy) : Inform(Kind, other)) with { Value = version };
     }
 }

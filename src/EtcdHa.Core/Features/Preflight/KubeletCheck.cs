@@ -41,15 +41,15 @@ internal sealed class KubeletCheck : IHostCheck
                 "Install-EtcdKubeletService configures and starts it.");
     }
 
-    private static CheckResult OfVersion(string version, string wanted)
+    private static CheckResult OfVersion(string version, string desired)
     {
         KubeletRelease? release = KubeletRelease.Read(version);
-        return release is null ? Untold(EtcdHostCheckKind.KubeletVersion, "the kubelet's version")
-            : release == KubeletRelease.Read(wanted) ? Pass(EtcdHostCheckKind.KubeletVersion, version, version)
+        return release is null ? Unknown(EtcdHostCheckKind.KubeletVersion, "the kubelet's version")
+            : release == KubeletRelease.Read(desired) ? Pass(EtcdHostCheckKind.KubeletVersion, version, version)
             : Warn(
-                EtcdHostCheckKind.KubeletVersion, $"{version}, the topology's is {wanted}",
-                $"Install the kubelet of {wanted} on the host, or give the topology the hosts' version: "
-                    + $"the manifest is written for {wanted}.")
+                EtcdHostCheckKind.KubeletVersion, $"{version}, the topology's is {desired}",
+                $"Install the kubelet of {desired} on the host, or give the topology the hosts' version: "
+                    + $"the manifest is written for {desired}.")
                 with
             { Value = version };
     }

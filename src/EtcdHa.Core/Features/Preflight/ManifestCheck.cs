@@ -19,7 +19,7 @@ internal sealed class ManifestCheck : IHostCheck
         yield return OfManifest(subject, answer) with { Target = MemberSteps.ManifestPath };
         if (answer.Of(ManifestFolder.Query) is not { } folder)
         {
-            yield return Untold(EtcdHostCheckKind.ManifestFolder, "what is in the manifest folder");
+            yield return Unknown(EtcdHostCheckKind.ManifestFolder, "what is in the manifest folder");
             yield break;
         }
 
@@ -50,7 +50,7 @@ internal sealed class ManifestCheck : IHostCheck
         string desired = EtcdManifest.Write(subject.Topology, subject.Member);
         return found.Kind == PathKind.Absent ? Pass(Kind, "not there yet")
             : found.Kind != PathKind.File ? Error(Kind, "is no regular file", "Move it out of the folder.")
-            : FoundingFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "there, and the topology's own")
+            : BootstrapFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "there, and the topology's own")
             : Warn(Kind, text is "" ? Empty : "there, and not what the topology makes", Remedy)
                 with
             { IsMended = true };

@@ -12,15 +12,15 @@ internal sealed class NodeCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
-        var unmet = KubeletDemands.Unmet(subject, subject.Kubelet, facts).ToDictionary();
+        var unmet = KubeletRequirements.Unmet(subject, subject.Kubelet, facts).ToDictionary();
         CheckResult Result(EtcdHostCheckKind kind, CheckResult passed)
             => unmet.TryGetValue(kind, out EtcdHostException? error) ? Of(kind, error, subject.HostName) : passed;
         yield return Result(
             EtcdHostCheckKind.NodeName,
-            facts.HostName is { } name ? Pass(EtcdHostCheckKind.NodeName, name, name) : Untold(EtcdHostCheckKind.NodeName, "its name"));
+            facts.HostName is { } name ? Pass(EtcdHostCheckKind.NodeName, name, name) : Unknown(EtcdHostCheckKind.NodeName, "its name"));
         yield return Result(
             EtcdHostCheckKind.CgroupVersion,
             facts.CgroupVersion is { } version ? Pass(EtcdHostCheckKind.CgroupVersion, $"cgroup {version}", version)
-                : Untold(EtcdHostCheckKind.CgroupVersion, "its version of cgroups"));
+                : Unknown(EtcdHostCheckKind.CgroupVersion, "its version of cgroups"));
     }
 }

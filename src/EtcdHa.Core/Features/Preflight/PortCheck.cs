@@ -14,7 +14,7 @@ internal sealed class PortCheck : IHostCheck
     // A process's command line may hold secrets, so only etcd's name and directory are read from it.
     public HostQuery Query(PreflightSubject subject) => new(HostProcesses.UidFunction + $$"""
         owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
-        ports={{PosixShell.Quote(string.Join('|', Wanted(subject).Select(w => w.Key.Port).Distinct()))}}
+        ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
         if command -v ss >/dev/null; then sockets=$(ss -ltnp | grep -E ":($ports) |\"etcd\"") || sockets=; name=ss
         else sockets=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null) || sockets=; name=tcp; fi
         echo 'sockets|'
@@ -42,7 +42,7 @@ internal sealed class PortCheck : IHostCheck
     {
         if (answer.Value("sockets") is null)
         {
-            return [Untold(EtcdHostCheckKind.Port, "who listens on its ports")];
+            return [Unknown(EtcdHostCheckKind.Port, "who listens on its ports")];
         }
 
         Listener[] listeners = [.. Listeners(subject, answer)];
@@ -53,8 +53,8 @@ internal sealed class PortCheck : IHostCheck
         string others = string.Join(", ", listeners.Where(l => l is { IsEtcd: true, IsMember: false }).Select(l => l.Text));
         return
         [
-            .. Wanted(subject).Select(wanted => OfPort(
-                subject, wanted.Key, Array.Find(sockets, s => wanted.Any(w => s.Holds(IPAddress.Parse(w.Host), w.Port))), listeners)),
+            .. Desired(subject).Select(desired => OfPort(
+                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.Holds(IPAddress.Parse(w.Host), w.Port))), listeners)),
             others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
                 : Warn(
                     EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,
@@ -64,14 +64,14 @@ internal sealed class PortCheck : IHostCheck
     }
 
     // One port for metrics may be wanted at several addresses.
-    private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Wanted(PreflightSubject subject)
+    private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
     // What another user calls etcd is not the member's, whatever its arguments say.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
-        PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? FoundPod.Read(manifest)?.Volumes : null;
+        PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? ObservedPod.Read(manifest)?.Volumes : null;
         foreach (string[] fields in answer.Rows("process", 3))
         {
             string? Told(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
@@ -89,12 +89,12 @@ internal sealed class PortCheck : IHostCheck
     }
 
     private static CheckResult OfPort(
-        PreflightSubject subject, (string Use, int Port) wanted, ListeningSocket? socket, Listener[] listeners)
+        PreflightSubject subject, (string Use, int Port) desired, ListeningSocket? socket, Listener[] listeners)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Port;
-        string target = wanted.Port.ToString(CultureInfo.InvariantCulture);
-        string port = $"the {wanted.Use} port {target}";
-        string another = $"give the member another {wanted.Use} port.";
+        string target = desired.Port.ToString(CultureInfo.InvariantCulture);
+        string port = $"the {desired.Use} port {target}";
+        string another = $"give the member another {desired.Use} port.";
         Listener? holder = socket?.ProcessId is { } id ? Array.Find(listeners, l => l.Id == id) : null;
         CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
             : holder is null ? Error(

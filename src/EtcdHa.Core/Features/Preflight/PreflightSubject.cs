@@ -6,4 +6,4 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>What a check of one host is about.</summary>
 internal sealed record PreflightSubject(
     EtcdTopology Topology, EtcdMember Member, string HostName, ExpectedFiles Expected, PreflightOptions Options, DateTimeOffset Now)
-    : MemberSite(Topology, Member, HostName, Expected.StagingPath ?? "");
+    : MemberTarget(Topology, Member, HostName, Expected.StagingPath ?? "");

@@ -36,7 +36,7 @@ internal static class ReachabilityCheck
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Reachability;
         if (answer is not [_, var code, var said])
         {
-            return Untold(Kind, $"whether it reaches {to.Name}");
+            return Unknown(Kind, $"whether it reaches {to.Name}");
         }
 
         bool isRefused = said.Contains("refused", StringComparison.OrdinalIgnoreCase);

@@ -11,7 +11,7 @@ internal sealed class RuntimeCheck : IHostCheck
 {
     // What the kubelet is told already, by EtcdHa or by hand: the last line counts, as a flag goes before the file.
     public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
-        for file in {{PosixShell.Join(KubeletOptions.PageConfigPath, subject.Kubelet.ConfigPath)}}; do
+        for file in {{PosixShell.Join(KubeletOptions.GuideConfigPath, subject.Kubelet.ConfigPath)}}; do
             if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi
         done
         drop_in={{PosixShell.Quote(subject.Kubelet.DropInPath)}}
@@ -32,7 +32,7 @@ internal sealed class RuntimeCheck : IHostCheck
         {
             KubeletSettings settings = KubeletChoice.Decide(
                 subject.HostName, subject.Kubelet, facts.Version, subject.Topology.KubernetesVersion, facts.Runtimes);
-            FoundRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.Runtime == settings.Runtime);
+            ObservedRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.Runtime == settings.Runtime);
             return OfSettings(settings, runtime, answer.Values("kubelet-driver").LastOrDefault());
         }
         catch (EtcdHostException e)
@@ -47,7 +47,7 @@ internal sealed class RuntimeCheck : IHostCheck
         }
     }
 
-    private static IEnumerable<CheckResult> OfSettings(KubeletSettings settings, FoundRuntime? runtime, string? configured)
+    private static IEnumerable<CheckResult> OfSettings(KubeletSettings settings, ObservedRuntime? runtime, string? configured)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.ContainerRuntime;
         const EtcdHostCheckKind Driver = EtcdHostCheckKind.CgroupDriver;
@@ -65,11 +65,11 @@ internal sealed class RuntimeCheck : IHostCheck
 
         string version = runtime.Version is null ? "" : " " + runtime.Version;
         yield return Pass(Kind, $"{runtime.Runtime}{version} at {runtime.Endpoint}", runtime.Runtime.ToString());
-        bool isTold = runtime.TellsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
+        bool isReported = runtime.ReportsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
         if (runtime.CgroupDriver is { } driver)
         {
             yield return configured == driver ? Pass(Driver, $"{driver}, in kubelet and runtime", driver)
-                : configured is null || isTold ? Pass(Driver, $"{driver} in the runtime; the kubelet takes it over", driver)
+                : configured is null || isReported ? Pass(Driver, $"{driver} in the runtime; the kubelet takes it over", driver)
                 : Error(
                     Driver, $"the kubelet is configured for {configured}, but {runtime.Runtime} has {driver}",
                     $"Install-EtcdKubeletService gives the kubelet {driver}; "

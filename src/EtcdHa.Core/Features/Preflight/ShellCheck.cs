@@ -21,7 +21,7 @@ internal sealed class ShellCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         string[] missing = answer.Values("tool-missing");
-        yield return answer.Value("tools") is null ? Untold(EtcdHostCheckKind.Shell, "which programs it has")
+        yield return answer.Value("tools") is null ? Unknown(EtcdHostCheckKind.Shell, "which programs it has")
             : missing.Length == 0 ? Pass(EtcdHostCheckKind.Shell, "runs scripts, and the programs they use are there")
             : Error(
                 EtcdHostCheckKind.Shell, $"not on the host: {string.Join(", ", missing)}",

@@ -20,7 +20,7 @@ internal sealed class SwapCheck : IHostCheck
         // The first line is the heading.
         string[] lines = answer.Values("swap");
         string areas = string.Join(", ", lines.Skip(1));
-        yield return lines.Length == 0 ? Untold(Kind, "whether it swaps")
+        yield return lines.Length == 0 ? Unknown(Kind, "whether it swaps")
             : areas.Length == 0 ? Pass(Kind, "no swap")
             : KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn")
                 ? Warn(Kind, $"swap is on: {areas}; the kubelet is told to start with it", Remedy)

@@ -17,7 +17,7 @@ internal sealed class SystemdCheck : IHostCheck
         yield return answer.Value("init") switch
         {
             "systemd" => Pass(EtcdHostCheckKind.Systemd, $"{version} is process 1", version),
-            null or "" => Untold(EtcdHostCheckKind.Systemd, "what process 1 is"),
+            null or "" => Unknown(EtcdHostCheckKind.Systemd, "what process 1 is"),
             var other => Error(
                 EtcdHostCheckKind.Systemd, $"process 1 is {other}, not systemd",
                 "Use a host that systemd started: the kubelet is a systemd unit here, as on the page."),

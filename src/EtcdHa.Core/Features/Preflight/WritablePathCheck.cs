@@ -50,7 +50,7 @@ internal sealed class WritablePathCheck : IHostCheck
             }
             else if (path != EtcdTopology.DefaultManifestDirectory)
             {
-                yield return Untold(EtcdHostCheckKind.WritablePath, $"whether {resolved} can be written to") with { Target = resolved };
+                yield return Unknown(EtcdHostCheckKind.WritablePath, $"whether {resolved} can be written to") with { Target = resolved };
             }
         }
     }

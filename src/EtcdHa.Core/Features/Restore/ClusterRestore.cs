@@ -29,16 +29,16 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="lost">Names of members whose hosts are gone for good.</param>
 internal sealed class ClusterRestore(
     PlanRequest request, RestoreSource source, IReadOnlyCollection<string> lost, ClusterHosts hosts, HostRun hostRun, IRunJournal journal,
-    ClusterHealth health, RunSettings settings, RunEvents events, TimeProvider clock)
+    EtcdClusterClient health, RunSettings settings, RunEvents events, TimeProvider clock)
 {
     private readonly long _start = clock.GetTimestamp();
     private readonly ConcurrentDictionary<string, Found> _found = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RestoreTool> _tools = new(StringComparer.Ordinal);
     private readonly HostFailures _failures = new(events);
-    private readonly Governor _governor = new(
-        request.Topology, hosts, health, settings.Governor, new OperationLog(events.Verbose, events.Warning), clock);
+    private readonly QuorumGuard _quorumGuard = new(
+        request.Topology, hosts, health, settings.QuorumGuard, new OperationLog(events.Verbose, events.Warning), clock);
 
-    private EtcdTopology _wanted = request.Topology;
+    private EtcdTopology _desired = request.Topology;
 
     /// <summary>Told the new cluster's topology as soon as the hosts have its data and the staging folder its token, whatever comes of
     /// the start.</summary>
@@ -49,9 +49,9 @@ internal sealed class ClusterRestore(
     public Func<CancellationToken, Task> Verified { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>The file that all members' data is made of, on each host.</summary>
-    private string KeptPath => UnixPath.Join(RestoreMark.Folder(_wanted), "snapshot.db");
+    private string KeptPath => UnixPath.Join(RestoreMark.Folder(_desired), "snapshot.db");
 
-    private BackupSchedule Backups => new(_wanted, request.StagingPath, hosts, settings.ThrottleLimit, events);
+    private BackupSchedule Backups => new(_desired, request.StagingPath, hosts, settings.ThrottleLimit, events);
 
     /// <summary>The members whose hosts are there.</summary>
     private EtcdMember[] Members => [.. request.Topology.Members.Where(m => _found.ContainsKey(m.Name))];
@@ -65,10 +65,10 @@ internal sealed class ClusterRestore(
     /// <returns>What will be done, in words.</returns>
     /// <exception cref="EtcdClusterException"><c>HostMayServe</c>, <c>EtcdStillServes</c>, <c>EtcdMayServe</c>,
     /// <c>RestoreWithoutQuorum</c>, <c>SurvivorWithoutData</c>: there is, or could be, a quorum; or nothing to restore.</exception>
-    public async Task<string> LookAsync(CancellationToken cancellationToken)
+    public async Task<string> ObserveAsync(CancellationToken cancellationToken)
     {
-        await LookAtHostsAsync(cancellationToken);
-        await _governor.RequireAsync(Members, NextStartRule.WithNewManifest, cancellationToken);
+        await ObserveHostsAsync(cancellationToken);
+        await _quorumGuard.RequireAsync(Members, NextStartRule.WithNewManifest, cancellationToken);
         EtcdMember[] missing = [.. request.Topology.Members.Except(Members)];
         if (Members.Length <= missing.Length)
         {
@@ -76,10 +76,11 @@ internal sealed class ClusterRestore(
             throw new EtcdClusterException("RestoreWithoutQuorum", names) { Subject = request.Topology };
         }
 
-        RestoreMark[] marks = [.. _found.Values.Select(f => f.Mark).OfType<RestoreMark>().Where(m => m.Source == IdOf(Founded(m.Token)))];
+        RestoreMark[] marks =
+            [.. _found.Values.Select(f => f.Mark).OfType<RestoreMark>().Where(m => m.Source == IdOf(Bootstrapped(m.Token)))];
         if (marks.Length > 0)
         {
-            _wanted = Founded(marks[0].Token);
+            _desired = Bootstrapped(marks[0].Token);
             if (Open.Length > 0 && (marks.Any(m => m.HasStarted) || Members.Any(m => IsDone(m) && MarkOf(m) is null)))
             {
                 // Members ran with the new data already: one that lost it since must not get older one under the same ID.
@@ -89,7 +90,7 @@ internal sealed class ClusterRestore(
 
         if (marks.Length == 0)
         {
-            _wanted = Founded(InitialClusterToken.New(RandomNumberGenerator.GetBytes));
+            _desired = Bootstrapped(InitialClusterToken.New(RandomNumberGenerator.GetBytes));
         }
 
         if (Open.Length == 0)
@@ -99,7 +100,7 @@ internal sealed class ClusterRestore(
 
         await RequireLossAsync(cancellationToken);
         return $"Restore the cluster on {string.Join(", ", Members.Select(m => m.Name))} from {source}; what each has now is moved aside"
-            + (Members.Any(_wanted.HoldsCaKey) ? $"; {_wanted.CaKeyHost} gets the CA's private key (caKeyHost)" : "")
+            + (Members.Any(_desired.HoldsCaKey) ? $"; {_desired.CaKeyHost} gets the CA's private key (caKeyHost)" : "")
             + (missing.Length > 0 ? $"; {string.Join(", ", missing.Select(m => m.Name))} is to be repaired later" : "")
             + (marks.Length > 0 ? $" (goes on with a restore that was interrupted; {Open.Length} hosts are left)" : "");
     }
@@ -109,20 +110,20 @@ internal sealed class ClusterRestore(
     public async Task<EtcdClusterRestore?> RunAsync(bool mayKeepRevision, CancellationToken cancellationToken)
     {
         hosts.Begin(hostRun);
-        await _governor.LockAsync(Members, cancellationToken);
+        await _quorumGuard.LockAsync(Members, cancellationToken);
 
         // The question may have been open for long: another etcd may run now than when it was asked.
         _found.Clear();
-        await LookAsync(cancellationToken);
+        await ObserveAsync(cancellationToken);
         EtcdMember[] open = Open;
-        if (open.Length > 0 && !await AreFitAsync(open, cancellationToken))
+        if (open.Length > 0 && !await PassPreflightAsync(open, cancellationToken))
         {
             return null;
         }
 
         foreach (EtcdMember member in Members)
         {
-            await LostMemberKeys.ReissueAsync(_wanted, member, request.StagingPath, hosts, clock.GetUtcNow(), cancellationToken);
+            await LostMemberKeys.ReissueAsync(_desired, member, request.StagingPath, hosts, clock.GetUtcNow(), cancellationToken);
         }
 
         RestoreRevisions revisions = Members.Select(MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
@@ -135,7 +136,7 @@ internal sealed class ClusterRestore(
         {
             await ClearStopAsync(open, cancellationToken);
             await DisableAsync(open.Where(m => m != survivor), cancellationToken);
-            await ForEachAsync([survivor], "Ending its etcd", async (site, restorer, token) =>
+            await ForEachAsync([survivor], "Ending its etcd", async (target, restorer, token) =>
             {
                 await StopAsync(survivor, token);
                 await restorer.KeepDatabaseAsync(token);
@@ -153,9 +154,9 @@ internal sealed class ClusterRestore(
         }
 
         await ClearStopAsync(open, cancellationToken);
-        await ForEachAsync(open, "Exchanging its data", async (site, restorer, token) =>
+        await ForEachAsync(open, "Exchanging its data", async (target, restorer, token) =>
         {
-            await StopAsync(site.Member, token);
+            await StopAsync(target.Member, token);
             await restorer.PutAsync(token);
         }, cancellationToken);
         bool hadStarted = open.Length == 0 && Members.Any(m => MarkOf(m) is { HasStarted: true });
@@ -169,43 +170,43 @@ internal sealed class ClusterRestore(
             : 0;
 
         // The backup comes last, because it writes its record to etcd.
-        if (result is not null && _wanted.BackupSchedule is not null)
+        if (result is not null && _desired.BackupSchedule is not null)
         {
             await Backups.TakeFirstBackupAsync(Members, cancellationToken);
         }
 
-        return written > 0 ? throw new EtcdClusterException("RestoreAlreadyFinished", _wanted, written) { Subject = _wanted } : result;
+        return written > 0 ? throw new EtcdClusterException("RestoreAlreadyFinished", _desired, written) { Subject = _desired } : result;
     }
 
     /// <summary>Proves that the cluster's own list has the members that were planned, as voters, and no others.</summary>
     /// <exception cref="EtcdClusterException"><c>RestoredMembersDiffer</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
     {
-        EtcdTopology wanted = found.Topology;
-        string planned = List(wanted.Members.Select(m => $"{EtcdIds.Hex(EtcdIds.MemberId(wanted, m))}={m.PeerUrl(wanted)}"));
+        EtcdTopology desired = found.Topology;
+        string planned = List(desired.Members.Select(m => $"{EtcdIds.Hex(EtcdIds.MemberId(desired, m))}={m.PeerUrl(desired)}"));
         string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
         if (!found.IsListKnown || listed != planned)
         {
-            throw new EtcdClusterException("RestoredMembersDiffer", wanted, found.IsListKnown ? listed : "?", planned) { Subject = found };
+            throw new EtcdClusterException("RestoredMembersDiffer", desired, found.IsListKnown ? listed : "?", planned) { Subject = found };
         }
 
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
     // Of the same file for the same members by the same program: another one may raise revisions where the first could not.
-    private string IdOf(EtcdTopology wanted) => $"{source.Id} for {wanted.ClusterId} by {EtcdImage.For(wanted)}";
+    private string IdOf(EtcdTopology desired) => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
     // Its ID is known beforehand; a member that loses its data later does not found a cluster of its own with it.
-    private EtcdTopology Founded(string token)
+    private EtcdTopology Bootstrapped(string token)
     {
         EtcdTopology founding = request.Topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
         return founding with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(founding)) };
     }
 
-    private async Task LookAtHostsAsync(CancellationToken cancellationToken)
+    private async Task ObserveHostsAsync(CancellationToken cancellationToken)
     {
         var silent = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await ClusterLook.ForEachHostAsync(
+        await ParallelHosts.ForEachHostAsync(
             request.Topology.Members, settings.ThrottleLimit,
             events with { HostFailed = (member, error) => silent[member.Name] = error.Message },
             async (member, token) =>
@@ -215,7 +216,7 @@ internal sealed class ClusterRestore(
                 HostQuery<DataDirectoryState> data = DataDirectoryState.Query(request.Topology, member);
                 HostQuery<RestoreMark?> mark = RestoreMark.Query(request.Topology);
                 HostQuery<MemberState> state = StateOf(member, session);
-                HostAnswer answer = await session.AskAsync([data, mark, state], token);
+                HostAnswer answer = await session.QueryAsync([data, mark, state], token);
                 _found[member.Name] = new(answer.Of(data), answer.Of(mark), answer.Of(state));
             },
             cancellationToken);
@@ -229,7 +230,7 @@ internal sealed class ClusterRestore(
 
     private async Task RequireLossAsync(CancellationToken cancellationToken)
     {
-        EtcdQuorum now = (await _governor.LookAsync([], cancellationToken)).Quorum;
+        EtcdQuorum now = (await _quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
         if (now.HasQuorum == true)
         {
             throw new EtcdClusterException("EtcdStillServes", request.Topology) { Subject = now };
@@ -250,14 +251,14 @@ internal sealed class ClusterRestore(
     }
 
     private bool IsDone(EtcdMember member)
-        => DataDirectoryJudgement.Of(_wanted, member, _found[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
+        => DataOwnership.Of(_desired, member, _found[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
     private RestoreMark? MarkOf(EtcdMember member)
-        => _found.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == _wanted.InitialClusterToken ? mark : null;
+        => _found.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == _desired.InitialClusterToken ? mark : null;
 
-    private Task<bool> AreFitAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    private Task<bool> PassPreflightAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => new ClusterInstaller(hosts, hostRun, journal, health, settings, clock)
-            .AreFitAsync(request with { Topology = _wanted, Members = members }, events, cancellationToken, anyData: true);
+            .PassPreflightAsync(request with { Topology = _desired, Members = members }, events, cancellationToken, anyData: true);
 
     // Looked at and asked once for all, just before: whoever serves by now is not ended.
     private async Task ClearStopAsync(EtcdMember[] members, CancellationToken cancellationToken)
@@ -268,7 +269,7 @@ internal sealed class ClusterRestore(
         }
 
         EtcdMember[] known = Members;
-        await LookAtHostsAsync(cancellationToken);
+        await ObserveHostsAsync(cancellationToken);
         await RequireLossAsync(cancellationToken);
         foreach (EtcdMember back in Members.Except(known))
         {
@@ -281,27 +282,27 @@ internal sealed class ClusterRestore(
         if (running.Length > 0)
         {
             events.Progress(null, "Making sure that no quorum is left");
-            await _governor.ClearStopAsync(running, cancellationToken);
+            await _quorumGuard.WaitUntilSafeToStopAsync(running, cancellationToken);
         }
     }
 
     private Task DisableAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
-        => ForEachAsync([.. members], "Disabling the member", (site, _, token) => StopAsync(site.Member, token), cancellationToken);
+        => ForEachAsync([.. members], "Disabling the member", (target, _, token) => StopAsync(target.Member, token), cancellationToken);
 
     private async Task StopAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        MemberState state = await session.AskAsync(StateOf(member, session), cancellationToken);
-        await MemberRemover.StopAsync(session, state, settings.Governor.Stop, hostRun.Log, cancellationToken);
+        MemberState state = await session.QueryAsync(StateOf(member, session), cancellationToken);
+        await MemberRemover.StopAsync(session, state, settings.QuorumGuard.Stop, hostRun.Log, cancellationToken);
     }
 
     private HostQuery<MemberState> StateOf(EtcdMember member, HostSession session)
-        => MemberState.Query(request.Topology, member, request.Site(member, session).Kubelet);
+        => MemberState.Query(request.Topology, member, request.Target(member, session).Kubelet);
 
     private async Task<long> NewestKnownAsync(CancellationToken cancellationToken)
     {
         DataPosition?[] found = await Task.WhenAll(Members.Where(m => _found[m.Name].Data.HasMember)
-            .Select(m => HostDatabase.PositionAsync(hosts, m, HostDatabase.PathOf(_wanted), cancellationToken)));
+            .Select(m => HostDatabase.PositionAsync(hosts, m, HostDatabase.PathOf(_desired), cancellationToken)));
         return found.Append(source.Content is null ? null : DataPosition.Of(source.Content)).Max(p => p?.Revision) ?? 0;
     }
 
@@ -309,13 +310,13 @@ internal sealed class ClusterRestore(
     private async Task PrepareAsync(
         EtcdMember[] open, RestoreRevisions revisions, bool mayKeepRevision, CancellationToken cancellationToken)
     {
-        await ForEachAsync(open, "Looking for etcd's restore", async (site, restorer, token) =>
+        await ForEachAsync(open, "Looking for etcd's restore", async (target, restorer, token) =>
         {
-            await restorer.MarkAsync(IdOf(_wanted), revisions, token);
-            RestoreTool tool = await RestoreTool.FindAsync(await hosts.OpenAsync(site.Member, token), site, hostRun.Log, token);
-            _tools[site.Member.Name] = tool.CanRaiseRevision || mayKeepRevision
+            await restorer.MarkAsync(IdOf(_desired), revisions, token);
+            RestoreTool tool = await RestoreTool.FindAsync(await hosts.OpenAsync(target.Member, token), target, hostRun.Log, token);
+            _tools[target.Member.Name] = tool.CanRaiseRevision || mayKeepRevision
                 ? tool
-                : throw new EtcdHostException("RestoreKeepsRevision", site.HostName, tool.Program) { Subject = site.Member };
+                : throw new EtcdHostException("RestoreKeepsRevision", target.HostName, tool.Program) { Subject = target.Member };
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
         {
@@ -329,18 +330,18 @@ internal sealed class ClusterRestore(
         if (source.Survivor is { } survivor)
         {
             events.Progress(survivor, "Checking its data");
-            RestoreFile kept = await RestoreFile.OfAsync(await hosts.OpenAsync(survivor, cancellationToken), KeptPath, cancellationToken);
+            RemoteFile kept = await RemoteFile.OfAsync(await hosts.OpenAsync(survivor, cancellationToken), KeptPath, cancellationToken);
             here = await source.FetchAsync(kept, request.StagingPath, cancellationToken);
         }
 
         await using FileStream? fetched = source.File is null ? here.File : null;
         EtcdSnapshot content = here.Content!;
-        RestoreFile file = RestoreFile.Of(here.File!, content.Sha256);
-        await ForEachAsync(open, "Making its new data", async (site, restorer, token) =>
+        RemoteFile file = RemoteFile.Of(here.File!, content.Sha256);
+        await ForEachAsync(open, "Making its new data", async (target, restorer, token) =>
         {
             await restorer.KeepOnlyOfAsync(file, token);
-            HostSession session = await hosts.OpenAsync(site.Member, token);
-            RestoreMark? mark = await session.AskAsync(RestoreMark.Query(_wanted), token);
+            HostSession session = await hosts.OpenAsync(target.Member, token);
+            RestoreMark? mark = await session.QueryAsync(RestoreMark.Query(_desired), token);
             if (mark is { IsReady: true })
             {
                 return;
@@ -351,7 +352,7 @@ internal sealed class ClusterRestore(
                 await restorer.UploadAsync(file, token);
             }
 
-            RestoreTool tool = _tools[site.Member.Name];
+            RestoreTool tool = _tools[target.Member.Name];
             long raiseBy = tool.CanRaiseRevision ? revisions.RaiseOf(content.Revision ?? 0) : 0;
             await restorer.MakeAsync(tool, raiseBy, isSealed: content.Findings.Count == 0, token);
         }, cancellationToken);
@@ -361,18 +362,18 @@ internal sealed class ClusterRestore(
     {
         using (StagingLock.Take(request.StagingPath))
         {
-            StagedTopology.Write(_wanted, request.StagingPath);
+            StagedTopology.Write(_desired, request.StagingPath);
         }
 
-        Staged(_wanted);
-        _wanted = await Backups.AdoptAsync(_wanted, Members, cancellationToken);
+        Staged(_desired);
+        _desired = await Backups.AdoptAsync(_desired, Members, cancellationToken);
         var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock)
         {
             Started = DisarmAsync,
             TakesFirstBackup = false,
         };
         EtcdRun? run = await installer.InstallAsync(
-            request with { Topology = _wanted, Members = Members }, _ => Task.FromResult(true), checkHosts: false, _failures.Events,
+            request with { Topology = _desired, Members = Members }, _ => Task.FromResult(true), checkHosts: false, _failures.Events,
             error => _failures.Events.HostFailed(Members[0], error), cancellationToken);
         if (run is null || _failures.Count > 0)
         {
@@ -380,13 +381,13 @@ internal sealed class ClusterRestore(
         }
 
         events.Progress(null, "Proving the cluster");
-        var watch = new ClusterWatch(_wanted, health, hosts, clock);
-        ClusterView view = await watch.LookAsync([], cancellationToken);
+        var watch = new ClusterObserver(_desired, health, hosts, clock);
+        ClusterView view = await watch.ObserveAsync([], cancellationToken);
         RequirePlanned(view.Quorum);
         await DataComparison.CheckAsync(health, view, events.Warning, cancellationToken);
         foreach (EtcdMember member in Members)
         {
-            await health.CallAsync(_wanted, member, DataCare.Write, cancellationToken);
+            await health.CallAsync(_desired, member, EtcdMaintenance.Write, cancellationToken);
         }
 
         await Verified(cancellationToken);
@@ -397,11 +398,12 @@ internal sealed class ClusterRestore(
             : await HostDatabase.PositionAsync(hosts, Members.MaxBy(m => MarkOf(m) is not null)!, KeptPath, cancellationToken);
         await ForEachAsync(
             Members, "Cleaning up",
-            async (site, _, token) => await RestoreMark.RemoveFolderAsync(await hosts.OpenAsync(site.Member, token), site.Topology, token),
+            async (target, _, token)
+                => await RestoreMark.RemoveFolderAsync(await hosts.OpenAsync(target.Member, token), target.Topology, token),
             cancellationToken);
         return new EtcdClusterRestore
         {
-            Topology = _wanted,
+            Topology = _desired,
             StagingPath = request.StagingPath,
             Source = source.ToString(),
             ClusterId = view.Quorum.ClusterId ?? "",
@@ -409,7 +411,7 @@ internal sealed class ClusterRestore(
             RestoredIndex = restored?.Index,
             RestoredTerm = restored?.Term,
             NewestKnownRevision = Math.Max(revisions.NewestKnown, restored?.Revision ?? 0),
-            Revision = (await health.HashAsync(_wanted, Members[0], 0, cancellationToken)).Newest,
+            Revision = (await health.HashAsync(_desired, Members[0], 0, cancellationToken)).Newest,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,
             Duration = clock.GetElapsedTime(_start),
@@ -422,21 +424,21 @@ internal sealed class ClusterRestore(
         long start = clock.GetTimestamp();
         while (clock.GetElapsedTime(start) < settings.HealthTimeout)
         {
-            IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(_wanted, cancellationToken);
+            IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(_desired, cancellationToken);
             if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is { } armed)
             {
                 string alarms = string.Join(", ", armed.Alarms);
-                long quota = armed.DbSizeQuota ?? EtcdQuota.Of(_wanted, armed.Member!);
+                long quota = armed.DbSizeQuota ?? EtcdQuota.Of(_desired, armed.Member!);
                 if (armed.DbSize >= quota)
                 {
-                    throw new EtcdClusterException("RestoredWithoutSpace", _wanted, alarms, armed.DbSize, quota) { Subject = _wanted };
+                    throw new EtcdClusterException("RestoredWithoutSpace", _desired, alarms, armed.DbSize, quota) { Subject = _desired };
                 }
 
                 events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
                 foreach ((string id, EtcdAlarmKind alarm)
-                    in await health.CallAsync(_wanted, armed.Member!, DataCare.Alarms, cancellationToken))
+                    in await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
                 {
-                    await health.CallAsync(_wanted, armed.Member!, DataCare.Disarm(id, alarm), cancellationToken);
+                    await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
                 }
 
                 return;
@@ -447,21 +449,21 @@ internal sealed class ClusterRestore(
                 return;
             }
 
-            await Task.Delay(settings.Governor.Pause, clock, cancellationToken);
+            await Task.Delay(settings.QuorumGuard.Pause, clock, cancellationToken);
         }
     }
 
     private Task ForEachAsync(
-        IReadOnlyList<EtcdMember> members, string doing, Func<MemberSite, DataRestorer, CancellationToken, Task> work,
+        IReadOnlyList<EtcdMember> members, string doing, Func<MemberTarget, DataRestorer, CancellationToken, Task> work,
         CancellationToken cancellationToken)
-        => _failures.Count > 0 ? Task.CompletedTask : ClusterLook.ForEachHostAsync(
+        => _failures.Count > 0 ? Task.CompletedTask : ParallelHosts.ForEachHostAsync(
             members, settings.ThrottleLimit, _failures.Events,
             async (member, token) =>
             {
                 events.Progress(member, doing);
                 HostSession session = await hosts.OpenAsync(member, token);
-                MemberSite site = (request with { Topology = _wanted }).Site(member, session);
-                await work(site, new DataRestorer(session, site), token);
+                MemberTarget target = (request with { Topology = _desired }).Target(member, session);
+                await work(target, new DataRestorer(session, target), token);
             },
             cancellationToken);
 

@@ -10,13 +10,13 @@ namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>Gives one member data made of a snapshot. All is made ready beside the old data first; only then that is moved aside, and the
 /// new renamed into its place. Each step may be cut at any moment and done again.</summary>
-/// <param name="site">The member as it is to be: the topology has the new token.</param>
-internal sealed class DataRestorer(HostSession session, MemberSite site)
+/// <param name="target">The member as it is to be: the topology has the new token.</param>
+internal sealed class DataRestorer(HostSession session, MemberTarget target)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LongTime = TimeSpan.FromMinutes(30);
 
-    private EtcdTopology Topology => site.Topology;
+    private EtcdTopology Topology => target.Topology;
 
     private string Begin => $"folder={PosixShell.Quote(RestoreMark.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
@@ -45,7 +45,7 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
         ShortTime, cancellationToken);
 
     /// <summary>Removes what was made of another file: a member's data may have grown since a restore of it was interrupted.</summary>
-    public Task KeepOnlyOfAsync(RestoreFile file, CancellationToken cancellationToken) => ChangeAsync(
+    public Task KeepOnlyOfAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
         "look what is there of the snapshot",
         $$"""
         if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{file.Sha256}} ]; then
@@ -57,7 +57,7 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
         """,
         LongTime, cancellationToken);
 
-    public async Task UploadAsync(RestoreFile file, CancellationToken cancellationToken)
+    public async Task UploadAsync(RemoteFile file, CancellationToken cancellationToken)
     {
         string part = PosixShell.Quote(UnixPath.Join(RestoreMark.Folder(Topology), "snapshot.part"));
         await file.UploadAsync(session, part, progress: null, cancellationToken);
@@ -79,9 +79,9 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
     {
         string[] words =
         [
-            tool.Program, "snapshot", "restore", "/restore/snapshot.db", "--data-dir=/restore/making", "--name=" + site.Member.Name,
+            tool.Program, "snapshot", "restore", "/restore/snapshot.db", "--data-dir=/restore/making", "--name=" + target.Member.Name,
             "--initial-cluster=" + Topology.InitialCluster(), "--initial-cluster-token=" + Topology.InitialClusterToken,
-            "--initial-advertise-peer-urls=" + site.Member.PeerUrl(Topology),
+            "--initial-advertise-peer-urls=" + target.Member.PeerUrl(Topology),
             .. raiseBy > 0
                 ? ["--bump-revision=" + raiseBy.ToString(CultureInfo.InvariantCulture), "--mark-compacted"] : Array.Empty<string>(),
             .. isSealed ? [] : new[] { "--skip-hash-check" },
@@ -102,7 +102,7 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: one does; nothing was moved.</exception>
     public async Task PutAsync(CancellationToken cancellationToken)
     {
-        string log = MemberSteps.WalDirectory(Topology, site.Member);
+        string log = MemberSteps.WalDirectory(Topology, target.Member);
         RemoteOutput answer = await session.ChangeAsync(
             "put the restored data into its place",
             AsideScript.Functions + Script($$"""
@@ -125,7 +125,7 @@ internal sealed class DataRestorer(HostSession session, MemberSite site)
                 """),
             ShortTime, cancellationToken);
         _ = answer.ExitCode == AsideScript.InUse
-            ? throw new EtcdHostException("DataDirectoryInUse", session.HostName, Topology.DataDirectory) { Subject = site.Member }
+            ? throw new EtcdHostException("DataDirectoryInUse", session.HostName, Topology.DataDirectory) { Subject = target.Member }
             : answer.ThrowIfFailed();
     }
 

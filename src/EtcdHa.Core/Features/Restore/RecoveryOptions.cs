@@ -8,7 +8,7 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>Finds what could bring a cluster back, and changes nothing.</summary>
-internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts, IClusterHealth health, TimeProvider clock)
+internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, TimeProvider clock)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(15);
 
@@ -17,23 +17,23 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
     public async Task<IReadOnlyList<EtcdRecoveryOption>> FindAsync(
         IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
     {
-        EtcdQuorum now = (await new ClusterWatch(topology, health, hosts, clock).LookAsync([], cancellationToken)).Quorum;
-        Site[] sites = await Task.WhenAll(topology.Members.Select(m => SeeAsync(m, now, cancellationToken)));
+        EtcdQuorum now = (await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken)).Quorum;
+        Site[] targets = await Task.WhenAll(topology.Members.Select(m => ObserveHostAsync(m, now, cancellationToken)));
         if (now.HasQuorum == true)
         {
-            return [.. sites.Where(s => s.Service != EtcdMemberService.Serving).Select(s => s.CanStart ? Start([s]) : Repair(s))];
+            return [.. targets.Where(s => s.Service != EtcdMemberService.Serving).Select(s => s.CanStart ? Start([s]) : Repair(s))];
         }
 
         // Whoever cannot be asked may have all its data.
-        Site[] able = [.. sites.Where(s => s.Data is null), .. DataGroup.Largest(sites, s => s.Data)];
+        Site[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
         bool mayServe = able.Length > topology.Members.Count / 2;
         ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
-        IEnumerable<EtcdRecoveryOption> survivors = sites.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
+        IEnumerable<EtcdRecoveryOption> survivors = targets.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
         return
         [
             .. mayServe ? [Start(able)] : Array.Empty<EtcdRecoveryOption>(),
             .. NewestFirst([.. survivors, .. files[EtcdRecoveryWay.RestoreFromSnapshot]]),
-            .. sites.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Nothing),
+            .. targets.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Nothing),
             .. files[EtcdRecoveryWay.None],
         ];
     }
@@ -45,14 +45,14 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
         return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { Loses = o.Loses + Between(o.Revision, newest) });
     }
 
-    private async Task<Site> SeeAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
+    private async Task<Site> ObserveHostAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
     {
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         HostQuery<Seen> all = new("", answer => new(answer.Of(data), answer.Of(size), answer.Of(etcd))) { Needs = [data, size, etcd] };
         EtcdQuorumMember? found = now.Members.FirstOrDefault(m => m.Member == member);
-        Seen? seen = await hosts.TryAskAsync(member, all, HostTime, cancellationToken);
+        Seen? seen = await hosts.TryQueryAsync(member, all, HostTime, cancellationToken);
         if (seen is not null && NextStartRule.DataUnavailable(hosts.NameOf(member), topology, member, seen.Etcd) is { } obstacle)
         {
             return new(member, found?.Service ?? EtcdMemberService.NotServing, "", null, null) { Obstacle = obstacle };
@@ -65,24 +65,24 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
         };
     }
 
-    private EtcdRecoveryOption Start(IReadOnlyList<Site> sites) => new()
+    private EtcdRecoveryOption Start(IReadOnlyList<Site> targets) => new()
     {
         Topology = topology,
         Way = EtcdRecoveryWay.Start,
-        Source = string.Join(", ", sites.Select(s => s.Member.Name)),
-        Has = string.Join("; ", sites.Select(s => $"{s.Member.Name}: {s.Has(topology)}")),
-        Command = sites.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
+        Source = string.Join(", ", targets.Select(s => s.Member.Name)),
+        Has = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(topology)}")),
+        Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
     };
 
-    private EtcdRecoveryOption Repair(Site site) => Of(site, EtcdRecoveryWay.Repair) with
+    private EtcdRecoveryOption Repair(Site target) => Of(target, EtcdRecoveryWay.Repair) with
     {
-        Command = $"$topology | Repair-EtcdMember -Member {site.Member.Name}",
+        Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name}",
     };
 
-    private EtcdRecoveryOption FromMember(Site site) => Of(site, EtcdRecoveryWay.RestoreFromMember) with
+    private EtcdRecoveryOption FromMember(Site target) => Of(target, EtcdRecoveryWay.RestoreFromMember) with
     {
-        Loses = site.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
-        Command = $"$topology | Restore-EtcdCluster -FromMember {site.Member.Name} -ClusterName '{topology}'",
+        Loses = target.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
+        Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{topology}'",
     };
 
     private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, topology) is { } why
@@ -103,19 +103,19 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
                 + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -AllowUnproven"),
         };
 
-    private EtcdRecoveryOption Nothing(Site site) => Of(site, EtcdRecoveryWay.None);
+    private EtcdRecoveryOption Nothing(Site target) => Of(target, EtcdRecoveryWay.None);
 
-    private EtcdRecoveryOption Of(Site site, EtcdRecoveryWay way) => new()
+    private EtcdRecoveryOption Of(Site target, EtcdRecoveryWay way) => new()
     {
         Topology = topology,
         Way = way,
-        Source = site.Member.Name,
-        Has = site.Has(topology),
-        Revision = site.Position?.Revision,
-        Index = site.Position?.Index,
-        Term = site.Position?.Term,
-        WrittenAt = site.Data?.WrittenAt,
-        Size = site.Size,
+        Source = target.Member.Name,
+        Has = target.Has(topology),
+        Revision = target.Position?.Revision,
+        Index = target.Position?.Index,
+        Term = target.Position?.Term,
+        WrittenAt = target.Data?.WrittenAt,
+        Size = target.Size,
     };
 
     private static string Between(long? revision, long? newest)
@@ -136,7 +136,7 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
 
         public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
             : Data is null ? $"its host does not answer ({Reason})"
-            : DataDirectoryJudgement.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
+            : DataOwnership.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
             : "no data";
     }
 }

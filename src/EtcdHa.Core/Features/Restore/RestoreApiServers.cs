@@ -89,7 +89,8 @@ internal sealed class RestoreApiServers(
 
         // A restore drill on other hosts may use a copy of the production topology, with its control plane hosts.
         if (host.Found.Manifest is { } manifest
-            && !ControlPlaneLook.UsesMembers((await ControlPlaneLook.OfApiServerAsync(host.Session, topology, cancellationToken)).Rows))
+            && !ControlPlaneInspector.UsesMembers(
+                (await ControlPlaneInspector.OfApiServerAsync(host.Session, topology, cancellationToken)).Rows))
         {
             events.Warning($"The API server on {host.HostName} will not be restarted, because it uses no member of {topology}: "
                 + $"{string.Join(", ", manifest.Servers)}. To point it at the restored cluster, run Update-EtcdExternalConfig -Force.");

@@ -41,7 +41,7 @@ internal sealed record RestoreSource(string Id)
     /// <summary>Brings the survivor's database to this machine and checks it as a snapshot is.</summary>
     /// <param name="folder">Where it takes room until the caller closes <see cref="File"/>.</param>
     /// <exception cref="EtcdHaException"><c>SurvivorDamaged</c>, <c>EtcdSnapshotDamaged</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
-    public async Task<RestoreSource> FetchAsync(RestoreFile database, string folder, CancellationToken cancellationToken)
+    public async Task<RestoreSource> FetchAsync(RemoteFile database, string folder, CancellationToken cancellationToken)
     {
         string path = Path.Combine(folder, $"survivor.{Guid.NewGuid():N}.db");
         FileStream? copy = null;

@@ -14,16 +14,16 @@ namespace EtcdHa.Core.Features.Restore;
 internal sealed record RestoreTool(string Functions, string Program, bool CanRaiseRevision)
 {
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan LookTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Has the image pulled, unless it is there, and looks what is in it. Nothing of the member is touched.</summary>
     /// <exception cref="EtcdHostException"><c>RestoreToolMissing</c>, and those of <see cref="ImagePuller.PullAsync"/>.</exception>
     public static async Task<RestoreTool> FindAsync(
-        HostSession session, MemberSite site, OperationLog log, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, OperationLog log, CancellationToken cancellationToken)
     {
-        await ImagePuller.PullAsync(session, site, PullTime, log, cancellationToken);
-        KubeletFacts facts = await session.AskAsync(KubeletFacts.Query, cancellationToken);
-        if (ImagePuller.RunnerOf(facts, EtcdImage.For(site.Topology), RestoreMark.Folder(site.Topology)) is not { } functions)
+        await ImagePuller.PullAsync(session, target, PullTime, log, cancellationToken);
+        KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
+        if (ImagePuller.RunnerOf(facts, EtcdImage.For(target.Topology), RestoreMark.Folder(target.Topology)) is not { } functions)
         {
             throw Missing($"neither {string.Join(", ", ImageTool.Names.Where(name => name != "crictl"))} is there to run it");
         }
@@ -39,12 +39,12 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanRai
             printf '%s\n' "$help" >&2
 
             """.ReplaceLineEndings("\n");
-        RemoteOutput answer = await session.RunAsync("look for etcd's restore", look, LookTime, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync("look for etcd's restore", look, QueryTimeout, cancellationToken, repeatable: true);
         return answer.ThrowIfFailed().Answer.Value("program") is { } program
             ? new(functions, program, answer.Answer.Value("bump") is not null)
             : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));
 
         EtcdHostException Missing(string why)
-            => new("RestoreToolMissing", session.HostName, EtcdImage.For(site.Topology), why) { Subject = site.Member };
+            => new("RestoreToolMissing", session.HostName, EtcdImage.For(target.Topology), why) { Subject = target.Member };
     }
 }

@@ -8,7 +8,7 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>Makes reports: looks at every host, asks every endpoint, and compares with the topology. Changes nothing.</summary>
-internal sealed class ClusterReporter(ClusterHosts hosts, IClusterHealth health, int throttleLimit, TimeProvider clock)
+internal sealed class ClusterReporter(ClusterHosts hosts, IEtcdClusterClient health, int throttleLimit, TimeProvider clock)
 {
     /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
     public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
@@ -26,7 +26,7 @@ internal sealed class ClusterReporter(ClusterHosts hosts, IClusterHealth health,
         CancellationToken cancellationToken)
     {
         Task<IReadOnlyList<EtcdEndpointHealth>>? asking = askHealth?.Invoke(cancellationToken);
-        IReadOnlyList<ReportedHost> seen = await LookAsync(request, events, cancellationToken);
+        IReadOnlyList<ReportedHost> seen = await ObserveAsync(request, events, cancellationToken);
         (EtcdPlan? pending, string? problem) = await CompareAsync(request, seen, events, cancellationToken);
         IReadOnlyList<EtcdEndpointHealth> rows = asking is null ? [] : await asking;
         return ReportBuilder.Build(
@@ -40,7 +40,7 @@ internal sealed class ClusterReporter(ClusterHosts hosts, IClusterHealth health,
             });
     }
 
-    private async Task<IReadOnlyList<ReportedHost>> LookAsync(PlanRequest request, RunEvents events, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<ReportedHost>> ObserveAsync(PlanRequest request, RunEvents events, CancellationToken cancellationToken)
     {
         var seen = new ConcurrentDictionary<string, ReportedHost>(StringComparer.Ordinal);
         RunEvents noted = events with
@@ -51,12 +51,12 @@ internal sealed class ClusterReporter(ClusterHosts hosts, IClusterHealth health,
                 events.HostFailed(member, error);
             },
         };
-        await ClusterLook.ForEachHostAsync(request.Topology.Members, throttleLimit, noted, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(request.Topology.Members, throttleLimit, noted, async (member, token) =>
         {
             events.Progress(member, "Looking");
             HostSession session = await hosts.OpenAsync(member, token);
-            MemberSite site = request.Site(member, session);
-            seen[member.Name] = await HostInspector.LookAsync(session, site, site.Expected(), clock.GetUtcNow(), token);
+            MemberTarget target = request.Target(member, session);
+            seen[member.Name] = await HostInspector.ObserveAsync(session, target, target.Expected(), clock.GetUtcNow(), token);
         }, cancellationToken);
         return [.. request.Topology.Members.Select(m => seen[m.Name])];
     }

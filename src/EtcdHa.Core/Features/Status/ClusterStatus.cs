@@ -41,7 +41,7 @@ internal static class ClusterStatus
                     .Select(same => $"{string.Join(", ", same.Select(m => m.Name))}: {same.Key}"),
             .. quorum.Topology.Members.Where(m => quorum.IsListKnown && quorum.Members.All(known => known.Member?.Name != m.Name))
                 .Select(m => $"{m.Name} is in the topology and not a member"),
-            .. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving && !HasToldAll(m.Health))
+            .. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving && !IsComplete(m.Health))
                 .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } told ? told.Error : "it serves and told no status")}"),
             .. If(pending.Length > 0, $"does not vote yet: {string.Join(", ", pending)}"),
             .. If(versions.DistinctBy(EtcdImage.MinorOf).Count() > 1, $"the members run {string.Join(" and ", versions)}"),
@@ -114,7 +114,7 @@ internal static class ClusterStatus
         => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
 
     // Where a disk stalls, the alarms cannot be read, and are not known to be none.
-    private static bool HasToldAll(EtcdEndpointHealth? health)
+    private static bool IsComplete(EtcdEndpointHealth? health)
         => health is { MemberId: not null, Healthy: true } or { Alarms.Count: > 0 };
 
     private static (long Size, long Quota)? Fullest(EtcdTopology topology, IEnumerable<EtcdEndpointHealth> health)

@@ -27,11 +27,11 @@ internal sealed class ClusterStatusReader(
         try
         {
             // What does not heed the token is left behind.
-            return await AskAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token);
+            return await QueryAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            return Judge(stagingPath, ClusterStatus.Nothing(topology, e switch
+            return Evaluate(stagingPath, ClusterStatus.Nothing(topology, e switch
             {
                 OperationCanceledException => string.Create(CultureInfo.InvariantCulture, $"no answer within {time.TotalSeconds} s"),
                 EtcdCertificateException { ErrorId: "ClientCertificateMissing" } when !throughSsh
@@ -53,7 +53,7 @@ internal sealed class ClusterStatusReader(
         ],
     };
 
-    private EtcdClusterStatus Judge(
+    private EtcdClusterStatus Evaluate(
         string stagingPath, EtcdQuorum quorum, DateTimeOffset? certificateNotAfter = null, EtcdBackupSchedule? schedule = null,
         IReadOnlyList<ControlPlaneCheck>? controlPlane = null)
         => ClusterStatus.Of(quorum, certificateNotAfter, backups, clock.GetUtcNow(), schedule, controlPlane) with
@@ -61,7 +61,7 @@ internal sealed class ClusterStatusReader(
             StagingPath = stagingPath,
         };
 
-    private async Task<EtcdClusterStatus> AskAsync(
+    private async Task<EtcdClusterStatus> QueryAsync(
         EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         topology = RecordedFields.Resolve(topology, stagingPath);
@@ -73,10 +73,10 @@ internal sealed class ClusterStatusReader(
 
         // One that hangs takes all of its time, and after it one that the topology does not have may, too.
         TimeSpan memberTime = time * 0.4;
-        await using var health = new ClusterHealth(probe, hosts, stagingPath, memberTime);
+        await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ClusterView> looking =
-            new ClusterWatch(topology, health, hosts, clock, memberTime).LookAsync(topology.Members, cancellationToken);
+            new ClusterObserver(topology, health, hosts, clock, memberTime).ObserveAsync(topology.Members, cancellationToken);
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
         Task<DateTimeOffset?> ending = health.FirstCertificateEndAsync(topology, patience.Token);
 
@@ -103,7 +103,7 @@ internal sealed class ClusterStatusReader(
                     + $"if it is yours, set clusterId: {quorum.ClusterId} in the topology");
         }
 
-        return Judge(stagingPath, quorum, await ending, await saving, await controlPlane);
+        return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);
     }
 
     // Hosts may have timers that were registered before topologies had a schedule.
@@ -111,7 +111,7 @@ internal sealed class ClusterStatusReader(
         EtcdTopology topology, ClusterHosts? hosts, CancellationToken patience, CancellationToken cancellationToken)
     {
         EtcdBackupSchedule? schedule =
-            hosts is null ? null : await BackupSchedule.LookAsync(topology, hosts, clock, cancellationToken, patience);
+            hosts is null ? null : await BackupSchedule.ObserveAsync(topology, hosts, clock, cancellationToken, patience);
         return topology.BackupSchedule is not null || schedule?.Interval is not null ? schedule : null;
     }
 }

@@ -30,7 +30,8 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdFoundCer
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);
-        var look = new CertificateLook(connector, new(now, CertificateReview.Month), new OperationLog(_ => { }, _ => { }), limit.Token);
+        var inspector = new CertificateInspector(
+            connector, new(now, CertificateReview.Month), new OperationLog(_ => { }, _ => { }), limit.Token);
         var place = new EtcdFoundCertificate { Topology = topology, Source = EtcdCertificateSource.ControlPlane, Name = "", Path = "" };
         return await Task.WhenAll(topology.ControlPlaneHosts().Select(async host =>
         {
@@ -38,7 +39,7 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdFoundCer
             string? failure = null;
             try
             {
-                await look.AtApiServerAsync(place, targets.Resolve(host, topology), found.Add);
+                await inspector.AtApiServerAsync(place, targets.Resolve(host, topology), found.Add);
             }
             catch (EtcdHaException e)
             {

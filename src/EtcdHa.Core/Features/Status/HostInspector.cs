@@ -12,27 +12,27 @@ namespace EtcdHa.Core.Features.Status;
 internal static class HostInspector
 {
     /// <summary>Looks in one round trip, and in a second one at the image. Private keys stay on the host.</summary>
-    public static async Task<ReportedHost> LookAsync(
-        HostSession session, MemberSite site, ExpectedFiles expected, DateTimeOffset now, CancellationToken cancellationToken)
+    public static async Task<ReportedHost> ObserveAsync(
+        HostSession session, MemberTarget target, ExpectedFiles expected, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        HostQuery<IReadOnlyList<CheckedFile>> files = MemberFilesChecker.Query(site, expected, now);
-        HostQuery<KubeletDecision> kubelet = KubeletInstaller.Query(site, site.Kubelet);
-        string desired = EtcdManifest.Write(site.Topology, site.Member);
-        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(site.Topology, site.Member, desired);
-        HostAnswer answer = await session.AskAsync(
-            [files, kubelet, new HostQuery("") { Steps = pod }, ReportLook.Query, HostEtcd.ManifestQuery], cancellationToken);
+        HostQuery<IReadOnlyList<CheckedFile>> files = MemberFilesChecker.Query(target, expected, now);
+        HostQuery<KubeletDecision> kubelet = KubeletInstaller.Query(target, target.Kubelet);
+        string desired = EtcdManifest.Write(target.Topology, target.Member);
+        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(target.Topology, target.Member, desired);
+        HostAnswer answer = await session.QueryAsync(
+            [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
         // The flags of a member's first start are no drift.
-        string kept = FoundingFlags.Keep(site.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
-        pod = MemberSteps.StaticPod(site.Topology, site.Member, kept);
+        string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
+        pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
         return new ReportedHost(
             await WithDigestAsync(session, answer, cancellationToken),
             [
                 .. answer.Of(files).Select(f => File(f.Row)),
-                .. StepComparer.Compare(pod, answer.State).Where(IsOfMember).Select(c => File(site.Member, c, answer.State)),
-                .. KubeletFiles(site.Member, kubelet, answer),
+                .. StepComparer.Compare(pod, answer.State).Where(IsOfMember).Select(c => File(target.Member, c, answer.State)),
+                .. KubeletFiles(target.Member, kubelet, answer),
             ],
-            Certificates(site, expected, answer));
+            Certificates(target, expected, answer));
     }
 
     // The folders around the manifest and the drop-in are of any owner and mode.
@@ -80,17 +80,17 @@ internal static class HostInspector
         Sha256 = found.Kind == PathKind.File ? found.Sha256 : null,
     };
 
-    private static List<ReportCertificate> Certificates(MemberSite site, ExpectedFiles expected, HostAnswer answer)
+    private static List<ReportCertificate> Certificates(MemberTarget target, ExpectedFiles expected, HostAnswer answer)
     {
-        string root = site.Topology.CertificatesDirectory;
+        string root = target.Topology.CertificatesDirectory;
         MemberFilesInspection inspected = MemberFilesInspection.Read(answer, KubeadmCertificates.FilesOf(expected.IncludesCaKey));
         var certificates = new List<ReportCertificate>();
-        foreach (string name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.AuthorityName))
+        foreach (string name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.CaName))
         {
             string file = name + ".crt";
             if (CertificateDocument.TryRead(inspected.Certificate(file) ?? "", out _) is { } document)
             {
-                certificates.Add(ReportCertificate.Of(document, site.Member, name, UnixPath.Join(root, file)));
+                certificates.Add(ReportCertificate.Of(document, target.Member, name, UnixPath.Join(root, file)));
             }
         }
 
@@ -99,7 +99,7 @@ internal static class HostInspector
 
     private static async Task<ReportHost> WithDigestAsync(HostSession session, HostAnswer answer, CancellationToken cancellationToken)
     {
-        ReportHost host = answer.Of(ReportLook.Query);
+        ReportHost host = answer.Of(ReportQuery.Query);
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
         return host.Image is { } image && await ImagePuller.DigestAsync(session, image, facts, cancellationToken) is { } found
             ? host with { ImageDigest = found.Digest, ImageTool = found.Tool }

@@ -130,7 +130,7 @@ internal static class ReportSummarizer
             ("the image's digest", report.Members.Select(m => (m.Name, m.Host.ImageDigest))),
             ("the cluster's ID", report.Members.Select(m => (m.Name, m.Health?.ClusterId))),
             ("the CA",
-                report.Certificates.Where(c => c.Name == KubeadmCertificates.AuthorityName).Select(c => (c.Member, (string?)c.Sha256))),
+                report.Certificates.Where(c => c.Name == KubeadmCertificates.CaName).Select(c => (c.Member, (string?)c.Sha256))),
         ];
         foreach ((string what, IEnumerable<(string Member, string? Value)> values) in shared)
         {

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Features.Uninstall;
 
 /// <summary>Takes members off their hosts, and says before what that means for the cluster.</summary>
 internal sealed class ClusterRemoval(
-    EtcdTopology topology, ClusterHosts hosts, Governor governor, int throttleLimit, RunEvents events)
+    EtcdTopology topology, ClusterHosts hosts, QuorumGuard quorumGuard, int throttleLimit, RunEvents events)
 {
     private readonly ConcurrentDictionary<string, MemberState> _found = new(StringComparer.Ordinal);
 
@@ -31,13 +31,13 @@ internal sealed class ClusterRemoval(
 
     /// <summary>Looks at the hosts and at the cluster; nothing is changed.</summary>
     /// <returns>Those of the members whose host could be looked at, in their order.</returns>
-    public async Task<IReadOnlyList<EtcdMember>> LookAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdMember>> ObserveAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         EtcdMember[] seen = await FindAsync(members, cancellationToken);
         if (Running(seen) is { Length: > 0 } ending)
         {
-            ClusterView view = await governor.LookAsync(ending, cancellationToken);
-            Effect = QuorumRule.Decide(new Disturbance(EtcdQuorumStep.Stop, ending), view, TimeSpan.Zero);
+            ClusterView view = await quorumGuard.ObserveAsync(ending, cancellationToken);
+            Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, ending), view, TimeSpan.Zero);
             HasOthers = view.Quorum.Members.Any(m => m.Member is null);
         }
 
@@ -66,7 +66,7 @@ internal sealed class ClusterRemoval(
         members = await FindAsync(members, cancellationToken);
         if (!(endsCluster && isWhole) && Running(members) is { Length: > 0 } ending)
         {
-            await governor.ClearStopAsync(ending, cancellationToken);
+            await quorumGuard.WaitUntilSafeToStopAsync(ending, cancellationToken);
         }
         else
         {
@@ -74,8 +74,8 @@ internal sealed class ClusterRemoval(
         }
 
         var log = new OperationLog(events.Verbose, events.Warning);
-        await ClusterLook.ForEachHostAsync(members.Intersect(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
-        await ClusterLook.ForEachHostAsync(members.Except(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
+        await ParallelHosts.ForEachHostAsync(members.Intersect(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
+        await ParallelHosts.ForEachHostAsync(members.Except(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
 
         async Task RemoveOneAsync(EtcdMember member, CancellationToken token)
         {
@@ -89,13 +89,13 @@ internal sealed class ClusterRemoval(
     private async Task<EtcdMember[]> FindAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         _found.Clear();
-        await ClusterLook.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
+        await ParallelHosts.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
         {
             events.Progress(member, "Looking");
             HostSession session = await hosts.OpenAsync(member, token);
             HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
             HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-            HostAnswer answer = await session.AskAsync([state, etcd], token);
+            HostAnswer answer = await session.QueryAsync([state, etcd], token);
             _found[member.Name] = NextStartRule.ForRemoval(session.HostName, topology, member, answer.Of(etcd)) is { } refusal
                 ? throw refusal
                 : answer.Of(state);

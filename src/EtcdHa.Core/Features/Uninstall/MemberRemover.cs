@@ -37,7 +37,7 @@ internal static class MemberRemover
             HostName = session.HostName,
             WasRunning = state.IsRunning,
             Steps = steps,
-            Status = Summary.Of(steps),
+            Status = ChangeSummary.Of(steps),
             Duration = session.Elapsed,
         };
     }
@@ -71,7 +71,7 @@ internal static class MemberRemover
     // Once it has begun nothing stops it: a kubelet without its drop-in is to be restarted.
     private static string Rest(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
-        {{HostLook.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
+        {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
         unit={{PosixShell.Quote(kubelet.LoadState)}}
         data={{PosixShell.Quote(paths.Data)}} pki={{PosixShell.Quote(paths.Certificates)}}
         if in_use "$data"; then echo "etcd uses $data" >&2; exit {{AsideScript.InUse}}; fi

@@ -10,7 +10,7 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
 {
     /// <summary>The page's certificates and keys, below the certificates directory; a control plane's own beside them stay.</summary>
     public static IReadOnlyList<string> CertificateFiles { get; } =
-        [.. KubeadmCertificates.LeafNames.Append(KubeadmCertificates.AuthorityName).SelectMany(n => new[] { n + ".crt", n + ".key" })];
+        [.. KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName).SelectMany(n => new[] { n + ".crt", n + ".key" })];
 
     public string Manifest => UnixPath.Join(options.ManifestDirectory, "etcd.yaml");
     public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];

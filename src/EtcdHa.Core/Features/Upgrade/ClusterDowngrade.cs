@@ -18,16 +18,16 @@ internal static class ClusterDowngrade
     /// <param name="target">The version to go back to; null: none.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdDowngradeFailed</c>.</exception>
     public static async Task SetAsync(
-        IClusterHealth health, EtcdTopology topology, Version? target, TimeProvider clock, CancellationToken cancellationToken)
+        IEtcdClusterClient health, EtcdTopology topology, Version? target, TimeProvider clock, CancellationToken cancellationToken)
     {
         long start = clock.GetTimestamp();
         (long? answered, EtcdClusterException? refusal) = (null, null);
         while (true)
         {
             IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
-            EtcdEndpointHealth? speaker = rows.Where(r => r.HasQuorum == true).MaxBy(r => r.IsLeader == true);
+            EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true).MaxBy(r => r.IsLeader == true);
             EtcdEndpointHealth[] open = [.. rows.Where(r => !IsDone(r, target))];
-            if (speaker is not null && open.Length == 0)
+            if (endpoint is not null && open.Length == 0)
             {
                 return;
             }
@@ -43,11 +43,11 @@ internal static class ClusterDowngrade
             }
 
             // A member that cannot be asked may have data of any version.
-            if (!isDoubtful && !isTaken && speaker is not null && (target is null || rows.All(r => r.HasQuorum == true)))
+            if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try
                 {
-                    await health.CallAsync(topology, speaker.Member!, VersionChange.SetDowngrade(target?.ToString(2)), cancellationToken);
+                    await health.CallAsync(topology, endpoint.Member!, VersionChange.SetDowngrade(target?.ToString(2)), cancellationToken);
                 }
                 catch (EtcdClusterException e)
                 {

@@ -86,7 +86,7 @@ internal static class BackupScript
         for client in {{string.Join(' ', KubeadmCertificates.ClientNames)}}; do
             [ ! -r "$pki/$client.key" ] || break
         done
-        export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$pki/{{KubeadmCertificates.AuthorityCertificateFile}}"
+        export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$pki/{{KubeadmCertificates.CaCertificateFile}}"
         export ETCDCTL_CERT="$pki/$client.crt" ETCDCTL_KEY="$pki/$client.key"
         told=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
         leader=$(field Leader)

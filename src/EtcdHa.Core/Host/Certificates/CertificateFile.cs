@@ -7,20 +7,20 @@ namespace EtcdHa.Core.Host.Certificates;
 /// <summary>A certificate on a host, with the files that belong to it.</summary>
 /// <param name="Name">What it is for, as kubeadm names it.</param>
 /// <param name="KeyPath">Its key; null: of a CA, which need not be there.</param>
-/// <param name="AuthorityPath">The CA's file it is used with; null: it is that.</param>
-internal sealed record CertificateFile(string Name, string Path, string? KeyPath, string? AuthorityPath)
+/// <param name="CaPath">The CA's file it is used with; null: it is that.</param>
+internal sealed record CertificateFile(string Name, string Path, string? KeyPath, string? CaPath)
 {
     /// <summary>A member's, as its etcd was told: flags that are not given mean the page's places.</summary>
     /// <param name="flags">What its etcd runs with; null: none runs.</param>
     public static IReadOnlyList<CertificateFile> OfMember(string directory, EtcdCommandLine? flags)
     {
-        string authority = flags?["trusted-ca-file"] ?? Place(directory, KubeadmCertificates.AuthorityName, ".crt");
+        string authority = flags?["trusted-ca-file"] ?? Place(directory, KubeadmCertificates.CaName, ".crt");
         string peerAuthority = flags?["peer-trusted-ca-file"] ?? authority;
         return
         [
-            new(KubeadmCertificates.AuthorityName, authority, null, null),
+            new(KubeadmCertificates.CaName, authority, null, null),
             .. peerAuthority == authority
-                ? [] : new CertificateFile[] { new(KubeadmCertificates.AuthorityName, peerAuthority, null, null) },
+                ? [] : new CertificateFile[] { new(KubeadmCertificates.CaName, peerAuthority, null, null) },
             Named(KubeadmCertificates.ServerName, flags?["cert-file"], flags?["key-file"], authority),
             Named(KubeadmCertificates.PeerName, flags?["peer-cert-file"], flags?["peer-key-file"], peerAuthority),
             Named(KubeadmCertificates.HealthcheckClientName, null, null, authority),
@@ -36,10 +36,10 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
     public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
         const string Client = KubeadmCertificates.ApiServerClientName;
-        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? Place(directory, KubeadmCertificates.AuthorityName, ".crt");
+        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? Place(directory, KubeadmCertificates.CaName, ".crt");
         return
         [
-            new(KubeadmCertificates.AuthorityName, authority, null, null),
+            new(KubeadmCertificates.CaName, authority, null, null),
             new(
                 Client,
                 manifest?[ApiServerManifest.CertFileFlag] ?? Place(directory, Client, ".crt"),

@@ -43,7 +43,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
     };
 
     /// <summary>The page's files of a member, or those its etcd was told to use.</summary>
-    public async Task<SeenCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
+    public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
@@ -51,7 +51,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             SourceFunction
                 + string.Concat(topology.Members.Where(m => m != member).Select(m => $"source_to {PosixShell.Quote(m.Address)}\n")),
             answer => [.. answer.Values("source").Distinct()]);
-        (SeenCertificates seen, HostAnswer answer) = await LookAsync(
+        (ObservedCertificates seen, HostAnswer answer) = await ObserveAsync(
             session,
             [etcd, routes],
             reply => CertificateFile.OfMember(topology.CertificatesDirectory, reply?.Of(etcd).Settings),
@@ -67,7 +67,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
     /// <summary>Those of an API server, by its manifest or else in the control plane's certificates directory.</summary>
     public async Task<IReadOnlyList<EtcdFoundCertificate>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
-        => (await LookAsync(
+        => (await ObserveAsync(
             session,
             [HostApiServer.Query],
             reply => CertificateFile.OfApiServer(place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(HostApiServer.Query).Manifest),
@@ -75,14 +75,14 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             cancellationToken)).Seen.Rows;
 
     // One round trip where the files are in kubeadm's places, which the host tells with them; a second one where they are not.
-    private async Task<(SeenCertificates Seen, HostAnswer First)> LookAsync(
+    private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = filesOf(null);
-        HostAnswer first = await session.AskAsync([.. queries, Query(files)], cancellationToken);
+        HostAnswer first = await session.QueryAsync([.. queries, Query(files)], cancellationToken);
         IReadOnlyList<CertificateFile> told = filesOf(first);
-        HostAnswer answer = told.SequenceEqual(files) ? first : await session.AskAsync([Query(told)], cancellationToken);
+        HostAnswer answer = told.SequenceEqual(files) ? first : await session.QueryAsync([Query(told)], cancellationToken);
         return (Read(answer, told, profileOf), first);
     }
 
@@ -94,7 +94,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             Steps = [.. files.SelectMany(f => new[] { f.Path, f.KeyPath }).OfType<string>().Select(p => new PendingFileStep(p, "", 0))],
         };
 
-    private SeenCertificates Read(
+    private ObservedCertificates Read(
         HostAnswer answer, IReadOnlyList<CertificateFile> files, Func<string, CertificateProfile?> profileOf)
     {
         string[] blocks = answer.Values("blocks");
@@ -115,11 +115,11 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             rows.Add(found.Kind == PathKind.Absent
                 ? row with { Findings = [new(EtcdCertificateState.Missing, "not there")] }
                 : WithFiles(
-                    review.Of(row, texts[file.Path], file.AuthorityPath is { } ca ? texts[ca] : null, profileOf(file.Name)),
+                    review.Of(row, texts[file.Path], file.CaPath is { } ca ? texts[ca] : null, profileOf(file.Name)),
                     file, answer.State.Paths, texts[file.Path], key));
         }
 
-        return new(rows, string.Concat(files.Where(f => f.AuthorityPath is null).Select(f => texts[f.Path])));
+        return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
     }
 
     /// <param name="publicHalf">What the host told of the key: nothing where it has no openssl; null: there is none to look at.</param>
@@ -169,8 +169,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 }
 
 /// <param name="Rows">One a file.</param>
-/// <param name="AuthorityPem">The CAs that are trusted there, PEM.</param>
-internal sealed record SeenCertificates(IReadOnlyList<EtcdFoundCertificate> Rows, string AuthorityPem)
+/// <param name="CaPem">The CAs that are trusted there, PEM.</param>
+internal sealed record ObservedCertificates(IReadOnlyList<EtcdFoundCertificate> Rows, string CaPem)
 {
     /// <summary>Addresses from which a member's host reaches the other members.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];

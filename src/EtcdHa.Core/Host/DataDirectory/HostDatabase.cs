@@ -17,7 +17,7 @@ internal static class HostDatabase
         try
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            await using var file = new Pages(await RestoreFile.WithoutSumAsync(session, path, cancellationToken), cancellationToken);
+            await using var file = new Pages(await RemoteFile.WithoutSumAsync(session, path, cancellationToken), cancellationToken);
 
             // A thread of its own, as it waits for each page.
             return await Task.Factory.StartNew(
@@ -30,7 +30,7 @@ internal static class HostDatabase
         }
     }
 
-    private sealed class Pages(RestoreFile file, CancellationToken cancellationToken) : Stream
+    private sealed class Pages(RemoteFile file, CancellationToken cancellationToken) : Stream
     {
         // The first holds every place where bbolt's second page may begin.
         private const int PieceLength = 128 << 10;

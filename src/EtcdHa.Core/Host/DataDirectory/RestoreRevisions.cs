@@ -21,5 +21,5 @@ internal sealed record RestoreRevisions(long NewestKnown, long First)
     /// <summary>How many revisions are left out after the last one of a file.</summary>
     public long RaiseOf(long revision) => Above(revision, First) - revision;
 
-    private static long Above(long revision, long wanted) => wanted > revision ? wanted : revision + Leap;
+    private static long Above(long revision, long desired) => desired > revision ? desired : revision + Leap;
 }

@@ -18,26 +18,26 @@ internal static class StaleData
     /// <param name="answer">Holds the manifest's state and that of <see cref="DataDirectoryState.Query"/>.</param>
     /// <returns>The changes; with the move, if it is needed.</returns>
     /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryForeign</c>: nothing was touched.</exception>
-    public static IReadOnlyList<StepChange> Decide(MemberSite site, IReadOnlyList<StepChange> changes, HostAnswer answer)
+    public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
-        EtcdStaleData how = site.Settings.StaleData;
+        EtcdStaleData how = target.Settings.StaleData;
 
         // Where a manifest is, the data is its member's; health and drift tell of that.
-        DataDirectoryState state = answer.Of(DataDirectoryState.Query(site.Topology, site.Member));
+        DataDirectoryState state = answer.Of(DataDirectoryState.Query(target.Topology, target.Member));
         if (!state.HasMember || answer.State.Paths[MemberSteps.ManifestPath].Kind != PathKind.Absent)
         {
             return changes;
         }
 
-        DataDirectoryJudgement found = DataDirectoryJudgement.Of(site.Topology, site.Member, state);
+        DataOwnership found = DataOwnership.Of(target.Topology, target.Member, state);
         bool isOwn = found.Owner == EtcdDataOwner.ThisMember;
-        return isOwn && (how == EtcdStaleData.Adopt || found.IsListed || EtcdIds.AreUnique(site.Topology)) ? changes
+        return isOwn && (how == EtcdStaleData.Adopt || found.IsListed || EtcdIds.AreUnique(target.Topology)) ? changes
             : how == EtcdStaleData.MoveAside
                 ? [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)]
             : throw new EtcdHostException(
-                how == EtcdStaleData.Adopt ? "DataDirectoryForeign" : "DataDirectoryStale", site.HostName, found.Text)
+                how == EtcdStaleData.Adopt ? "DataDirectoryForeign" : "DataDirectoryStale", target.HostName, found.Text)
             {
-                Subject = site.Member,
+                Subject = target.Member,
             };
     }
 

@@ -14,7 +14,7 @@ internal enum FileFindingKind
     Content,
 
     /// <summary>The CA is another one than the staging folder's.</summary>
-    Authority,
+    Ca,
     Certificate,
 
     /// <summary>The key is not its certificate's, or that cannot be told.</summary>

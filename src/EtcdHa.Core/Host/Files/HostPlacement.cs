@@ -59,18 +59,18 @@ internal static class HostPlacement
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
         IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
     {
-        StepChange[] wanted = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
-        StagedChange[] all = Stages(wanted, state);
+        StepChange[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
+        StagedChange[] all = Stages(desired, state);
         StagedChange[] files = [.. all.Where(f => !f.Step.IsInHome)];
         StagedChange[] own = [.. all.Where(f => f.Step.IsInHome)];
         string id = string.Create(CultureInfo.InvariantCulture, $"{placement}.{attempt}");
         string[] lines =
         [
-            .. wanted.Where(c => c.Step is DirectoryStep)
+            .. desired.Where(c => c.Step is DirectoryStep)
                 .Select(c => Line("make_directory", c.Path, StepChange.Octal(((DirectoryStep)c.Step).Mode))),
             .. MakeStages(files, id),
             .. StageAll(files),
-            own.Length > 0 ? HostLook.Identity : "",
+            own.Length > 0 ? StatScript.Identity : "",
             .. own.Select(file => "input | as_user sh -c " + PosixShell.Quote(OwnScript([file], id))),
             .. PutAll(files),
         ];
@@ -80,11 +80,11 @@ internal static class HostPlacement
     private static string OwnScript(StagedChange[] file, string id) => "set -eu; umask 077; input() { cat; }\n" + Functions
         + string.Join('\n', [.. MakeStages(file, id), .. StageAll(file), .. PutAll(file)]) + "\n";
 
-    private static StagedChange[] Stages(StepChange[] wanted, HostState state)
+    private static StagedChange[] Stages(StepChange[] desired, HostState state)
     {
         var directories = new List<string>();
         var files = new List<StagedChange>();
-        foreach (StepChange change in wanted)
+        foreach (StepChange change in desired)
         {
             if (change.Step is FileStep step)
             {

@@ -5,18 +5,18 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>Checks the page's lists on a host: every file there and right, nothing unexpected. Private keys stay on the host.</summary>
-internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected, DateTimeOffset now)
+internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
 {
     private const string Absent = "not there";
-    private const string CaCertificate = KubeadmCertificates.AuthorityName + ".crt";
+    private const string CaCertificate = KubeadmCertificates.CaName + ".crt";
 
-    private readonly string _root = site.Topology.CertificatesDirectory;
+    private readonly string _root = target.Topology.CertificatesDirectory;
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
 
     /// <summary>Asks for one row a file, expected ones first in the page's order, then unexpected ones.</summary>
-    public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberSite site, ExpectedFiles expected, DateTimeOffset now)
+    public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
-        var checker = new MemberFilesChecker(site, expected, now);
+        var checker = new MemberFilesChecker(target, expected, now);
         HostQuery<MemberFilesInspection> inspection = MemberFilesInspection.Query(checker._root, checker._names, expected.Keys);
         return new("", answer => [.. checker.Check(answer.State, answer.Of(inspection))]) { Steps = checker.Steps(), Needs = [inspection] };
     }
@@ -36,13 +36,13 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
     ];
 
     private bool IsOmitted(HostStep step, HostState state) => expected.IsCaKeyOptional
-        && step.Target == UnixPath.Join(_root, KubeadmCertificates.AuthorityKeyFile) && state.Paths[step.Target].Kind == PathKind.Absent;
+        && step.Target == UnixPath.Join(_root, KubeadmCertificates.CaKeyFile) && state.Paths[step.Target].Kind == PathKind.Absent;
 
     private CheckedFile OfStep(HostStep step, HostState state, MemberFilesInspection inspected)
     {
         PathState found = state.Paths[step.Target];
         List<FileFinding> findings = found.Kind == PathKind.Absent
-            ? [new(FileFindingKind.Absent, Wanted(step), Absent)]
+            ? [new(FileFindingKind.Absent, Desired(step), Absent)]
             : [.. PermissionFindings(step, found, state)];
         string? certificate = null;
         if (found.Kind == PathKind.File && step is FileStep file)
@@ -67,10 +67,10 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
     private CheckedFile Row(string path, List<FileFinding> findings, PathState? found, string? certificate) => new(
         new()
         {
-            Topology = site.Topology,
-            Member = site.Member,
+            Topology = target.Topology,
+            Member = target.Member,
             StagingPath = expected.StagingPath,
-            HostName = site.HostName,
+            HostName = target.HostName,
             Path = path,
             IsExpected = found is not null,
             Passed = findings.Count == 0,
@@ -82,7 +82,7 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
         },
         findings);
 
-    private static string Wanted(HostStep step) => step is DirectoryStep ? "a directory" : "a file";
+    private static string Desired(HostStep step) => step is DirectoryStep ? "a directory" : "a file";
 
     private static IEnumerable<FileFinding> PermissionFindings(HostStep step, PathState found, HostState state)
     {
@@ -91,7 +91,7 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
             : (PathKind.Directory, HostStep.RootOwner, ((DirectoryStep)step).Mode);
         if (found.Kind != kind)
         {
-            yield return new(FileFindingKind.Kind, Wanted(step), kind == PathKind.File ? "not a regular file" : "not a directory");
+            yield return new(FileFindingKind.Kind, Desired(step), kind == PathKind.File ? "not a regular file" : "not a directory");
         }
 
         if (found.Owner != owner)
@@ -115,13 +115,13 @@ internal sealed class MemberFilesChecker(MemberSite site, ExpectedFiles expected
         const string Rule = "as the topology asks for";
         string certificate = inspected.Certificate(name) ?? "";
         IEnumerable<string> texts = name == CaCertificate
-            ? CertificateChecks.CheckAuthority(certificate, null, now).Select(f => f.Text)
+            ? CertificateChecks.CheckCa(certificate, null, now).Select(f => f.Text)
             : CertificateChecks.CheckLeaf(
-                certificate, CertificateKey.NotLookedAt, inspected.Certificate(CaCertificate) ?? "",
-                KubeadmCertificates.LeafOf(site.Topology, site.Member, name[..^".crt".Length]), site.Topology.KeyAlgorithm, now);
+                certificate, CertificateKey.NotInspected, inspected.Certificate(CaCertificate) ?? "",
+                KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]), target.Topology.KeyAlgorithm, now);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
-        return name == CaCertificate && expected.AuthoritySha256 is { } sha256 && found.Sha256 != sha256
-            ? findings.Append(new(FileFindingKind.Authority, Rule, "another CA than the staging folder's"))
+        return name == CaCertificate && expected.CaSha256 is { } sha256 && found.Sha256 != sha256
+            ? findings.Append(new(FileFindingKind.Ca, Rule, "another CA than the staging folder's"))
             : findings;
     }
 

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 internal static class ImagePuller
 {
     private const int PullFailed = 77;
-    private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The digest of an image on a host, and the program that told it; null when none does. Changes nothing.</summary>
     public static async Task<(string Digest, string Tool)?> DigestAsync(
@@ -21,8 +21,8 @@ internal static class ImagePuller
 
         try
         {
-            string script = tool.LookScript(image) + "printf '%s\\n' \"$found\"\n";
-            RemoteOutput answer = await session.RunAsync("look at the image", script, LookTimeout, cancellationToken, repeatable: true);
+            string script = tool.QueryScript(image) + "printf '%s\\n' \"$found\"\n";
+            RemoteOutput answer = await session.RunAsync("look at the image", script, QueryTimeout, cancellationToken, repeatable: true);
             return ImageTool.DigestIn(answer.Text) is { } digest ? (digest, tool.Name) : null;
         }
         catch (EtcdTimeoutException)
@@ -35,7 +35,7 @@ internal static class ImagePuller
     /// <summary>The program that knows the images of a host's kubelet; null: none is there.</summary>
     public static ImageTool? ToolOf(KubeletFacts facts)
     {
-        FoundRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.ServesCri);
+        ObservedRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.ServesCri);
         return ImageTool.Choose(runtime?.Runtime, EndpointOf(runtime), facts.ImageTools);
     }
 
@@ -61,42 +61,42 @@ internal static class ImagePuller
     /// </exception>
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     public static async Task<EtcdHostImage> PullAsync(
-        HostSession session, MemberSite site, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
-        string image = EtcdImage.For(site.Topology);
+        string image = EtcdImage.For(target.Topology);
         var warnings = new List<string>();
-        KubeletFacts facts = await session.AskAsync(KubeletFacts.Query, cancellationToken);
-        (ImageTool tool, FoundRuntime? runtime) = Choose(site, facts, warnings);
-        warnings.ForEach(w => log.Warning($"{site.HostName}: {w}"));
+        KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
+        (ImageTool tool, ObservedRuntime? runtime) = Choose(target, facts, warnings);
+        warnings.ForEach(w => log.Warning($"{target.HostName}: {w}"));
         (EtcdStepResult step, string? digest) = await PullAsync("ImagePullFailed", image, "");
         List<EtcdStepResult> steps = [step];
-        if (runtime is not null && SandboxImage(runtime, site.Topology) is { } sandbox)
+        if (runtime is not null && SandboxImage(runtime, target.Topology) is { } sandbox)
         {
             steps.Add((await PullAsync("SandboxImagePullFailed", sandbox, runtime.SandboxSetting)).Step);
         }
 
         return new EtcdHostImage
         {
-            Topology = site.Topology,
-            Member = site.Member,
-            StagingPath = site.StagingPath,
-            HostName = site.HostName,
+            Topology = target.Topology,
+            Member = target.Member,
+            StagingPath = target.StagingPath,
+            HostName = target.HostName,
             Image = image,
             Tool = tool.Name,
             Digest = digest,
             Steps = steps,
-            Status = Summary.Of(steps),
+            Status = ChangeSummary.Of(steps),
             Duration = session.Elapsed,
         };
 
         async Task<(EtcdStepResult Step, string? Digest)> PullAsync(string errorId, string image, string setting)
         {
-            log.Verbose($"{site.HostName}: {tool.Name} pull {image}");
+            log.Verbose($"{target.HostName}: {tool.Name} pull {image}");
             RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
             if (answer.ExitCode == PullFailed)
             {
                 string said = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
-                throw new EtcdHostException(errorId, site.HostName, tool.Name, image, said, setting) { Subject = site.Member };
+                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, said, setting) { Subject = target.Member };
             }
 
             bool wasThere = answer.ThrowIfFailed().Answer.Value("present") is not null;
@@ -115,19 +115,20 @@ internal static class ImagePuller
     /// The image a runtime begins every pod with; null: it could not be told. For Docker Engine it is the kubelet's, whose default was the
     /// one of kubeadm's list.
     /// </summary>
-    public static string? SandboxImage(FoundRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
+    public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
     /// <exception cref="EtcdHostException"><c>ImageToolMissing</c>, and those of <see cref="KubeletChoice.RuntimeFor"/>.</exception>
-    public static (ImageTool Tool, FoundRuntime? Runtime) Choose(MemberSite site, KubeletFacts facts, List<string> warnings)
+    public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
     {
-        string? endpoint = site.Kubelet.ContainerRuntimeEndpoint;
-        KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(site.Topology.KubernetesVersion);
-        FoundRuntime? runtime = KubeletChoice.RuntimeFor(site.HostName, endpoint, release, facts.Runtimes, warnings);
+        string? endpoint = target.Kubelet.ContainerRuntimeEndpoint;
+        KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(target.Topology.KubernetesVersion);
+        ObservedRuntime? runtime = KubeletChoice.RuntimeFor(target.HostName, endpoint, release, facts.Runtimes, warnings);
         ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)
-            ?? throw new EtcdHostException("ImageToolMissing", site.HostName, string.Join(", ", ImageTool.Names)) { Subject = site.Member };
+            ?? throw new EtcdHostException(
+                "ImageToolMissing", target.HostName, string.Join(", ", ImageTool.Names)) { Subject = target.Member };
         if (runtime is not null && !tool.Serves(runtime.Runtime))
         {
             warnings.Add($"{tool.Name} keeps its images apart from {runtime}, so the kubelet may pull the image again.");
@@ -137,10 +138,11 @@ internal static class ImagePuller
     }
 
     // Docker Engine has no endpoint of the CRI.
-    private static string? EndpointOf(FoundRuntime? runtime) => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
+    private static string? EndpointOf(ObservedRuntime? runtime)
+        => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 
     // The kubelet may be able to pull an image that ctr cannot.
-    private static string IgnoredSettings(ImageTool tool, FoundRuntime? runtime, string image)
+    private static string IgnoredSettings(ImageTool tool, ObservedRuntime? runtime, string image)
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
         return !tool.IgnoresRuntimeSettings ? ""
@@ -164,8 +166,8 @@ internal static class ImagePuller
             """;
     }
 
-    private static string PullScript(ImageTool tool, FoundRuntime? runtime, string image) => $$"""
-        {{tool.LookScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
+    private static string PullScript(ImageTool tool, ObservedRuntime? runtime, string image) => $$"""
+        {{tool.QueryScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
         {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
         {{tool.Pull}} >&2 || exit {{PullFailed}}
         found=$(look 2>/dev/null) || found=

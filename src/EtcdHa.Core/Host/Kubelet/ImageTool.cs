@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <c>/restore</c>; null: it runs none but pods.</param>
 internal sealed partial record ImageTool(string Name, string Look, string Pull, string? Run)
 {
-    /// <summary>Shell text that prints what <see cref="LookScript"/> found, in one line: <c>image|…</c>.</summary>
+    /// <summary>Shell text that prints what <see cref="QueryScript"/> found, in one line: <c>image|…</c>.</summary>
     public const string TellFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
@@ -45,7 +45,7 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
     }
 
     /// <summary>Shell text that sets <c>$image</c>, and <c>$found</c> to what there is of it: empty when there is nothing.</summary>
-    public string LookScript(string image) => $$"""
+    public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}
         look() { {{Look}}; }
         found=$(look 2>/dev/null) || found=
@@ -53,7 +53,7 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
         """.ReplaceLineEndings("\n");
 
     /// <summary>What there is of an image; empty when there is nothing.</summary>
-    public HostQuery<string> Query(string image) => new(LookScript(image) + TellFound, answer => answer.Value("image")?.Trim() ?? "");
+    public HostQuery<string> Query(string image) => new(QueryScript(image) + TellFound, answer => answer.Value("image")?.Trim() ?? "");
 
     /// <summary>The ID or digest in what a look found, <c>sha256:…</c>; null when there is none.</summary>
     public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <summary>What a host tells of its kubelet, its container runtimes and its programs for images.</summary>
 /// <param name="Version">What <c>kubelet --version</c> said; empty when it did not tell, null when there is no program.</param>
 /// <param name="ImageTools">Those of <see cref="ImageTool.Names"/> that are there.</param>
-internal sealed record KubeletFacts(string? Version, IReadOnlyList<FoundRuntime> Runtimes, IReadOnlyList<string> ImageTools)
+internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRuntime> Runtimes, IReadOnlyList<string> ImageTools)
 {
     /// <summary>Where the kubelet's program is; null when there is none.</summary>
     public string? Program { get; init; }

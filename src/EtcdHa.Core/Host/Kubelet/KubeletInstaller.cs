@@ -26,29 +26,29 @@ internal static class KubeletInstaller
     /// <c>KubeletIgnoresDropIn</c>: it runs without the configuration.
     /// </exception>
     public static async Task<EtcdKubeletService> InstallAsync(
-        HostSession session, MemberSite site, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
     {
-        HostQuery<KubeletDecision> query = Query(site, options);
-        HostAnswer answer = await tools.LookAsync(session, [query], cancellationToken);
+        HostQuery<KubeletDecision> query = Query(target, options);
+        HostAnswer answer = await tools.ObserveAsync(session, [query], cancellationToken);
         (KubeletSettings settings, string? version, UnitState unit, IReadOnlyList<StepChange> changes) = answer.Of(query);
         foreach (string warning in settings.Warnings)
         {
-            tools.Log.Warning($"{site.HostName}: {warning}");
+            tools.Log.Warning($"{target.HostName}: {warning}");
         }
 
         EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, answer.State, tools, cancellationToken);
         if (changes.FirstOrDefault(c => c.Step is UnitStep && c.Change != EtcdChange.Unchanged) is { } restart)
         {
-            tools.Log.Verbose($"{site.HostName}: restarting {restart.Path}: {restart.Reason}");
+            tools.Log.Verbose($"{target.HostName}: restarting {restart.Path}: {restart.Reason}");
             await tools.ApplyAsync(
                 [restart],
                 async () =>
                 {
-                    unit = await RestartAsync(session, site, unit, tools, cancellationToken);
+                    unit = await RestartAsync(session, target, unit, tools, cancellationToken);
                     if (KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
                         string dropIn = options.DropInPath;
-                        throw new EtcdHostException("KubeletIgnoresDropIn", site.HostName, dropIn, missing) { Subject = site.Member };
+                        throw new EtcdHostException("KubeletIgnoresDropIn", target.HostName, dropIn, missing) { Subject = target.Member };
                     }
                 },
                 cancellationToken);
@@ -56,15 +56,16 @@ internal static class KubeletInstaller
 
         if (unit.UnitFileState == "disabled")
         {
-            tools.Log.Warning($"{site.HostName}: {MemberSteps.KubeletUnit} could not be enabled, so it does not start when the host does.");
+            tools.Log.Warning(
+                $"{target.HostName}: {MemberSteps.KubeletUnit} could not be enabled, so it does not start when the host does.");
         }
 
         return new EtcdKubeletService
         {
-            Topology = site.Topology,
-            Member = site.Member,
-            StagingPath = site.StagingPath,
-            HostName = site.HostName,
+            Topology = target.Topology,
+            Member = target.Member,
+            StagingPath = target.StagingPath,
+            HostName = target.HostName,
             DropInPath = options.DropInPath,
             ConfigPath = settings.HasConfigFile ? options.ConfigPath : null,
             ManifestDirectory = options.ManifestDirectory,
@@ -75,13 +76,13 @@ internal static class KubeletInstaller
             CgroupDriver = settings.CgroupDriver,
             ActiveState = unit.ActiveState,
             Steps = results,
-            Status = Summary.Of(results),
+            Status = ChangeSummary.Of(results),
             Duration = session.Elapsed,
         };
     }
 
     /// <exception cref="EtcdHostException">Of the answer: the kubelet is unfit, or what was asked for does not fit it.</exception>
-    public static HostQuery<KubeletDecision> Query(MemberSite site, KubeletOptions options)
+    public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
         return new(KubeletLeftovers.Look(options), Decide)
         {
@@ -95,22 +96,22 @@ internal static class KubeletInstaller
             KubeletFacts facts = answer.Of(KubeletFacts.Query);
             if (Unfit(unit, facts.Version) is { } id)
             {
-                throw new EtcdHostException(id, site.HostName) { Subject = site.Member };
+                throw new EtcdHostException(id, target.HostName) { Subject = target.Member };
             }
 
-            if (KubernetesNode.Refusal(site.HostName, site.Member, facts.Kubeconfig) is { } refusal)
+            if (KubernetesNode.Refusal(target.HostName, target.Member, facts.Kubeconfig) is { } refusal)
             {
                 throw refusal;
             }
 
-            if (KubeletDemands.Unmet(site, options, facts).Select(unmet => unmet.Error).FirstOrDefault() is { } error)
+            if (KubeletRequirements.Unmet(target, options, facts).Select(unmet => unmet.Error).FirstOrDefault() is { } error)
             {
                 throw error;
             }
 
             KubeletSettings settings = KubeletChoice.Decide(
-                site.HostName, options, facts.Version, site.Topology.KubernetesVersion, facts.Runtimes) with
-            { Program = facts.Program ?? KubeletSettings.PageProgram };
+                target.HostName, options, facts.Version, target.Topology.KubernetesVersion, facts.Runtimes) with
+            { Program = facts.Program ?? KubeletSettings.GuideProgram };
             List<string> warnings = [.. settings.Warnings];
             IReadOnlyList<StepChange> changes = KubeletLeftovers.Keep(
                 StepComparer.Compare(MemberSteps.KubeletService(options, settings), answer.State), answer, options, settings, warnings);
@@ -126,10 +127,10 @@ internal static class KubeletInstaller
             : null;
 
     private static async Task<UnitState> RestartAsync(
-        HostSession session, MemberSite site, UnitState unit, StepTools tools, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, UnitState unit, StepTools tools, CancellationToken cancellationToken)
     {
         TimeSpan wait = tools.KubeletTimeout, limit = wait + TimeSpan.FromSeconds(30);
-        string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdProvesKubelet);
+        string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdVerifiesKubelet);
         RemoteOutput restarted = await session.ChangeAsync("ask systemd to restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();
         tools.OnlyWaits?.Invoke();
@@ -139,9 +140,9 @@ internal static class KubeletInstaller
         {
             string journal = KubeletJournal.Excerpt(answer.Text);
             string said = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
-            throw new EtcdHostException("KubeletNotRunning", site.HostName, wait.TotalSeconds, said) { Subject = site.Member };
+            throw new EtcdHostException("KubeletNotRunning", target.HostName, wait.TotalSeconds, said) { Subject = target.Member };
         }
 
-        return HostLook.ReadUnitLine(answer.ThrowIfFailed().Answer);
+        return StatScript.ReadUnitLine(answer.ThrowIfFailed().Answer);
     }
 }

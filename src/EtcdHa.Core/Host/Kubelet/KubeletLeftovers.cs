@@ -39,7 +39,7 @@ internal static class KubeletLeftovers
             }
 
             // The page's own configuration stays where it is, and is read no more.
-            string page = KubeletOptions.PageConfigPath;
+            string page = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && page != options.ConfigPath && old.Contains(page, StringComparison.Ordinal))
             {
                 Tell(page, texts[page], "no drop-in names it any more");
@@ -66,5 +66,5 @@ internal static class KubeletLeftovers
     }
 
     private static string[] Paths(KubeletOptions options)
-        => [.. new[] { options.DropInPath, options.ConfigPath, KubeletOptions.PageConfigPath }.Distinct()];
+        => [.. new[] { options.DropInPath, options.ConfigPath, KubeletOptions.GuideConfigPath }.Distinct()];
 }

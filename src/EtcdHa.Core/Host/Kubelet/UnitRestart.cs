@@ -67,7 +67,7 @@ internal static class UnitRestart
         """;
 
     /// <param name="isEnabled">True when it was just seen to be.</param>
-    /// <param name="isProvenLater">As <see cref="StepTools.EtcdProvesKubelet"/>.</param>
+    /// <param name="isProvenLater">As <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
     public static string Script(string unit, bool isEnabled, bool isProvenLater)
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isProvenLater ? 1 : 0)}\n" + Listening + Restart;
 
@@ -76,7 +76,7 @@ internal static class UnitRestart
     /// <param name="restarted">What <see cref="Script"/> printed.</param>
     public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted)
     {
-        return HostLook.UnitFunction + Listening + string.Create(
+        return StatScript.UnitFunction + Listening + string.Create(
             CultureInfo.InvariantCulture,
             $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Told("since")} {Told("proof")}\n") + Wait;
 

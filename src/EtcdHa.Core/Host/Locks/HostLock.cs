@@ -24,7 +24,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>Takes in what a look told: how often the host was changed. The first look counts: decisions rest on it, too.</summary>
-    public void Saw(RemoteAnswer look) => _seen ??= look.Value("changes");
+    public void Saw(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
     /// <summary>Takes the lock, or finds that it is still held.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepRuns</c>.</exception>

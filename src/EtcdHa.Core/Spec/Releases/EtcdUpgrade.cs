@@ -28,12 +28,12 @@ internal static class EtcdUpgrade
     /// <summary>The shortest way to a version: what all members are brought to, one after the other, the version itself last. Between
     /// stands the newest patch that kubeadm installs, unless etcd asks for a newer one.</summary>
     /// <param name="oldest">The oldest version that a member runs.</param>
-    /// <param name="wanted">The version, of the same minor or a newer one.</param>
-    public static IReadOnlyList<Version> Way(Version oldest, Version wanted)
+    /// <param name="desired">The version, of the same minor or a newer one.</param>
+    public static IReadOnlyList<Version> Path(Version oldest, Version desired)
     {
         List<Version> way = [];
         Version at = oldest;
-        for (int minor = oldest.Minor + 1; minor <= wanted.Minor; minor++)
+        for (int minor = oldest.Minor + 1; minor <= desired.Minor; minor++)
         {
             Version needed = Before.GetValueOrDefault(minor) ?? new Version(3, minor - 1, 0);
             if (at < needed)
@@ -43,13 +43,13 @@ internal static class EtcdUpgrade
             }
         }
 
-        return [.. way, wanted];
+        return [.. way, desired];
     }
 
     /// <summary>The way to an older minor, the version itself last: one minor at a time, and only to patches from which the members may
     /// come back.</summary>
     /// <param name="newest">The newest version that a member runs.</param>
-    /// <param name="wanted">The version.</param>
-    public static IReadOnlyList<Version> WayBack(Version newest, Version wanted)
-        => [.. Way(wanted, newest).SkipLast(1).Reverse(), wanted];
+    /// <param name="desired">The version.</param>
+    public static IReadOnlyList<Version> Rollback(Version newest, Version desired)
+        => [.. Path(desired, newest).SkipLast(1).Reverse(), desired];
 }

@@ -60,7 +60,7 @@ internal static class KubeadmApiVersions
 
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = topology.KubernetesVersion };
         string? repeated = topology.ExtraArgs.GroupBy(a => a.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
-        (bool IsWanted, string What, string Instead)[] wanted =
+        (bool IsWanted, string What, string Instead)[] desired =
         [
             (topology.KeyAlgorithm != defaults.KeyAlgorithm, "key algorithm " + topology.KeyAlgorithm.KubeadmName(), "take RSA-2048"),
             (topology.CertificateValidity != defaults.CertificateValidity,
@@ -71,7 +71,7 @@ internal static class KubeadmApiVersions
                 "give etcd the flag of the same meaning as an extra argument"),
             (repeated is not null, $"extra argument {repeated} twice", "give it once; etcd takes the last one"),
         ];
-        if (wanted.FirstOrDefault(w => w.IsWanted) is { IsWanted: true } first)
+        if (desired.FirstOrDefault(w => w.IsWanted) is { IsWanted: true } first)
         {
             throw new EtcdTopologyException("KubeadmApiVersionCannotSay", api, first.What, WithLists, first.Instead);
         }

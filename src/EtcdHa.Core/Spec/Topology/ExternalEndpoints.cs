@@ -10,7 +10,7 @@ internal static class ExternalEndpoints
     public static IReadOnlyList<EtcdExternalEndpoint> Compare(
         EtcdExternalEndpoint row, IEnumerable<string> endpoints, ILookup<string, string> addresses)
     {
-        EtcdExternalEndpoint[] found = [.. endpoints.Select(e => Judge(row with { Endpoint = e }, addresses))];
+        EtcdExternalEndpoint[] found = [.. endpoints.Select(e => Evaluate(row with { Endpoint = e }, addresses))];
         return
         [
             .. found,
@@ -24,7 +24,7 @@ internal static class ExternalEndpoints
     /// <summary>The host of an endpoint; null where that cannot be told.</summary>
     public static string? HostOf(string endpoint) => UrlOf(endpoint)?.IdnHost.Trim('[', ']');
 
-    private static EtcdExternalEndpoint Judge(EtcdExternalEndpoint row, ILookup<string, string> addresses)
+    private static EtcdExternalEndpoint Evaluate(EtcdExternalEndpoint row, ILookup<string, string> addresses)
     {
         if (UrlOf(row.Endpoint) is not { } url)
         {

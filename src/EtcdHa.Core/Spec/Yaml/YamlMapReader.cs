@@ -169,8 +169,8 @@ internal sealed class YamlMapReader
         }
     }
 
-    private EtcdTopologyException Invalid(string name, string value, string wanted)
-        => Error(Find(name)!, "TopologyFileValueInvalid", FieldName(name), value, wanted);
+    private EtcdTopologyException Invalid(string name, string value, string desired)
+        => Error(Find(name)!, "TopologyFileValueInvalid", FieldName(name), value, desired);
 
     // Editors and terminals make file(line,column) clickable.
     private static EtcdTopologyException ErrorAt(
@@ -191,7 +191,7 @@ internal sealed class YamlMapReader
 
     private bool IsText(string plain) => _goYaml ? YamlScalarAnalysis.ResolvesToString(plain) : !YamlText.NotText().IsMatch(plain);
 
-    private EtcdTopologyException WrongType(YamlTree node, string what, string wanted)
+    private EtcdTopologyException WrongType(YamlTree node, string what, string desired)
     {
         string found = node switch
         {
@@ -202,6 +202,6 @@ internal sealed class YamlMapReader
             YamlScalar quoted => $"the text '{quoted.Value}'",
             _ => "something else",
         };
-        return Error(node, "TopologyFileTypeWrong", what, wanted, found);
+        return Error(node, "TopologyFileTypeWrong", what, desired, found);
     }
 }

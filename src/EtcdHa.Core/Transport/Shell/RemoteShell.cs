@@ -92,7 +92,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     private bool SharesShells => transport.CanConverse && !_sudo.GivesPassword && _lateShells < 2;
 
     // A password that has not been right yet is not tried a second time.
-    private bool CanStopAsRoot => !_sudo.GivesPassword || _sudo.IsProven;
+    private bool CanStopAsRoot => !_sudo.GivesPassword || _sudo.IsVerified;
 
     // What runs on the host is told to end, if the connection still serves. It is not waited for longer than the 2 seconds allow that
     // Ctrl+C may take, but not taken back either: a host that is slow to check a sudo password does it all the same.
@@ -138,7 +138,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             throw NotBegun(result, script, marker);
         }
 
-        _sudo.IsProven |= script.AsRoot;
+        _sudo.IsVerified |= script.AsRoot;
 
         int? code = RemoteShellProtocol.Decode(result.Output.Span, marker, out ReadOnlySpan<byte> output);
         if (code is null)
@@ -161,7 +161,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
         if (script.AsRoot && SudoRefusal.Recognize(result.ErrorOutput.Span, host, marker) is { } refusal)
         {
-            _sudo.IsProven = false;
+            _sudo.IsVerified = false;
             return refusal;
         }
 

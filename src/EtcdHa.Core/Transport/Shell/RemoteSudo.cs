@@ -10,7 +10,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     // sudo's own limit (SUDO_CONV_REPL_MAX, with its end).
     private const int MaximumBytes = 1023;
 
-    private volatile bool _isProven;
+    private volatile bool _isVerified;
 
     public EtcdSudoMode Mode => mode;
 
@@ -18,10 +18,10 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     public bool GivesPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
     /// <summary>True when the last script for root began: a password that was right is right for what stops a script, too.</summary>
-    internal bool IsProven
+    internal bool IsVerified
     {
-        get => _isProven;
-        set => _isProven = value;
+        get => _isVerified;
+        set => _isVerified = value;
     }
 
     /// <summary>Refuses what cannot work, before anything is connected to.</summary>

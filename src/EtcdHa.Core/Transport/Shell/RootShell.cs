@@ -37,7 +37,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         byte[] lines = RemoteShellProtocol.EncodeTurn(script, scriptMarker, isFirst: turn == 1);
         try
         {
-            return await AskAsync(turn, lines, scriptMarker, cancellationToken);
+            return await QueryAsync(turn, lines, scriptMarker, cancellationToken);
         }
         finally
         {
@@ -49,7 +49,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     /// <summary>A script that runs still comes to its end.</summary>
     public void End() => _dialogue.End();
 
-    private async Task<SshExecResult?> AskAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)
+    private async Task<SshExecResult?> QueryAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)
     {
         if (turn > 1 && Stopwatch.GetElapsedTime(_madeAt) >= Life)
         {

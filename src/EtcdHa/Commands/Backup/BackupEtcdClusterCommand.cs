@@ -69,7 +69,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
             return;
         }
 
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         EtcdBackup backup = await cluster.Backup(health).TakeAsync(_path, cancellationToken);
         if (CopyCommand is { } command)
         {

@@ -51,8 +51,8 @@ public sealed class CopyEtcdSnapshotCommand : ClusterCommand
     {
         if (await cluster.Pipeline.ShouldProcessAsync(_folder, $"Copy the newest backups that the hosts of {cluster.Topology} took"))
         {
-            await using ClusterHealth health = cluster.Health();
-            await cluster.Backup(health).BringAsync(_folder, Newest, cluster.Pipeline.WriteObject, cancellationToken);
+            await using EtcdClusterClient health = cluster.Client();
+            await cluster.Backup(health).DownloadAsync(_folder, Newest, cluster.Pipeline.WriteObject, cancellationToken);
         }
     }
 }

@@ -27,7 +27,7 @@ public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
     private protected override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         // The newest backup may be on any host.
-        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         return cluster.WriteBackupScheduleAsync(cluster.Topology, cancellationToken);
     }
 }

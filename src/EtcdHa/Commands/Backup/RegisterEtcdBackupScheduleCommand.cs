@@ -56,7 +56,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
         if (schedule != cluster.Topology.BackupSchedule)
         {
             // One schedule applies to all hosts.
-            cluster.RequireWhole(MyInvocation.MyCommand.Name);
+            cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         }
 
         string every = Interval ?? GoDuration.Format(schedule.Interval);

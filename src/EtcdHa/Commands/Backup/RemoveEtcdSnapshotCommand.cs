@@ -99,7 +99,7 @@ public sealed class RemoveEtcdSnapshotCommand : AsyncCmdlet
 
             bool Verify(EtcdBackup backup)
             {
-                bool isValid = BackupFiles.IsWhole(backup, cancellationToken);
+                bool isValid = BackupFiles.IsComplete(backup, cancellationToken);
                 if (!isValid)
                 {
                     string why = backup is { IsEncrypted: true, EncryptedSha256: null } ? "has no recorded hash" : "is damaged";

@@ -139,9 +139,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, HostsAtOnce, "Asking the members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);
-            await using ClusterHealth health = cluster.Health();
-            ClusterView view = await cluster.LookAsync(health, [], cancellationToken);
-            Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotProof.CompareAsync(
+            await using EtcdClusterClient health = cluster.Client();
+            ClusterView view = await cluster.ObserveAsync(health, [], cancellationToken);
+            Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotVerifier.CompareAsync(
                 health, view, snapshot, warning => pipeline.WriteWarning($"{snapshot.Path}: {warning}"), cancellationToken);
             async Task<EtcdSnapshotBoot?> StartAsync(EtcdSnapshot snapshot)
             {
@@ -149,7 +149,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 await cluster.GuardAsync(new(ClusterOperation.Auxiliary, [member]), null, cancellationToken);
                 return await pipeline.ShouldProcessAsync(
                         $"{member} ({cluster.Hosts.NameOf(member)})", $"Start an etcd with {snapshot.Path}")
-                    ? await SnapshotProof.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken)
+                    ? await SnapshotVerifier.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken)
                     : null;
             }
 
@@ -171,7 +171,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             bool isVerified = false;
             await pipeline.AttemptAsync(path, async () =>
             {
-                EtcdSnapshot snapshot = await compare(SnapshotProof.Read(path, cancellationToken));
+                EtcdSnapshot snapshot = await compare(SnapshotVerifier.Read(path, cancellationToken));
                 if (boot is not null && snapshot.Integrity != EtcdSnapshotIntegrity.Invalid)
                 {
                     // What else is known of the file is told also where etcd did not start.
@@ -199,7 +199,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         return members.FirstOrDefault(m => m.Name.Equals(Member ?? calm, StringComparison.OrdinalIgnoreCase)) ?? members[0];
     }
 
-    private static string? Explain(EtcdSnapshotProof proof) => proof switch
+    private static string? Explain(EtcdSnapshotProof verification) => verification switch
     {
         EtcdSnapshotProof.Different => "The members have other data at its revision. It is another cluster's, or a member is corrupt: "
             + "Compare-EtcdData tells which.",

@@ -23,7 +23,7 @@ public sealed class UnregisterEtcdBackupScheduleCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => "Remove the timer that saves etcd's data");
         if (chosen.Count > 0)
         {

@@ -97,7 +97,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         var staged = new StagedRotation(new(cluster.StagingPath), Undo);
         if (staged.HasEnded)
         {
@@ -125,7 +125,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
             foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
             {
                 clients.Add(await cluster.ClientRenewalAsync(cluster.Topology, host, ThisRun, cancellationToken));
-                await clients[^1].LookAsync(cancellationToken, mustBeOurs: true);
+                await clients[^1].ObserveAsync(cancellationToken, mustBeOurs: true);
                 servers.Add(cluster.ApiServerOn(host, clients[^1].Session, TimeSpan.FromSeconds(HealthTimeoutSec)));
                 await servers[^1].InspectAsync(cancellationToken);
             }
@@ -148,26 +148,26 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         EtcdTopology topology = cluster.Topology;
         var settings = new RotationSettings
         {
-            IsBack = Undo,
+            IsRollback = Undo,
             KeyAlgorithm = KeyAlgorithm,
             KnownClients = KnownClient,
             ThrottleLimit = ThrottleLimit,
         };
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        await using ClusterHealth health = cluster.Health();
-        Governor governor = cluster.Governor(health, ThisRun, new GovernorSettings { Health = time });
+        await using EtcdClusterClient health = cluster.Client();
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, new QuorumGuardSettings { Health = time });
         using CertificateRenewal renewal = cluster.Renewal(
             topology, new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = time });
         bool isRecorded = false;
-        var rotation = new AuthorityRotation(
-            topology, cluster.StagingPath, cluster.Hosts, health, governor, renewal, clients, settings, cluster.Events,
+        var rotation = new CaRotator(
+            topology, cluster.StagingPath, cluster.Hosts, health, quorumGuard, renewal, clients, settings, cluster.Events,
             cluster.Pipeline.WriteObject, TimeProvider.System)
         {
             Save = SkipSnapshot ? null : token => cluster.SaveFirstAsync(topology, [], token),
             Record = RecordAsync,
             ApiServers = new(servers, time, cluster.Events, TimeProvider.System),
         };
-        bool isOver = await rotation.IsOverAsync(cancellationToken);
+        bool isOver = await rotation.IsCaExpiredAsync(cancellationToken);
         if (isOver)
         {
             cluster.Pipeline.WriteWarning($"The certificate authority of {topology} has ended, and the members let nobody in. They get a "
@@ -197,7 +197,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
             throw new EtcdClusterException("AuthorityPassRefused", passes[0], "another run went on with it meanwhile");
         }
 
-        await governor.LockAsync(topology.Members, cancellationToken);
+        await quorumGuard.LockAsync(topology.Members, cancellationToken);
         if (begun is not null)
         {
             await RecordAsync(cancellationToken);

@@ -98,7 +98,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 limit.CancelAfter(TimeSpan.FromSeconds(TimeoutSec));
                 try
                 {
-                    await place.LookAsync(new CertificateLook(connector, review, output.Log, limit.Token));
+                    await place.ObserveAsync(new CertificateInspector(connector, review, output.Log, limit.Token));
                 }
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {
@@ -129,7 +129,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
             Topology = topology,
             StagingPath = staging,
             Source = EtcdCertificateSource.Staging,
-            Name = KubeadmCertificates.AuthorityName,
+            Name = KubeadmCertificates.CaName,
             Path = staging,
         };
         return
@@ -139,12 +139,12 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 StagingContent.Certificates(row, members.Select(w => w.Member), review).ToList().ForEach(found);
                 return Task.CompletedTask;
             }),
-            .. members.Select(w => w.Member).Select(member => new Place(member.Name, look => look.AtMemberAsync(
+            .. members.Select(w => w.Member).Select(member => new Place(member.Name, inspector => inspector.AtMemberAsync(
                 row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !topology.ThroughSsh, found))),
-            .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), look => look.AtApiServerAsync(
+            .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), inspector => inspector.AtApiServerAsync(
                 row, Targets.Resolve(target, topology), found))),
         ];
     }
 
-    private sealed record Place(string Name, Func<CertificateLook, Task> LookAsync);
+    private sealed record Place(string Name, Func<CertificateInspector, Task> ObserveAsync);
 }

@@ -53,10 +53,10 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             // Results of an earlier step arrive one a member; the authority is the folder's.
             if (_seen.Add(staging) && ShouldProcess(staging, $"Import the certificate authority {certificate}"))
             {
-                EtcdCertificateAuthority authority = new StagingFolder(staging).Authority.Import(
+                EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(
                     certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, Force);
-                WriteVerbose($"{authority.Path}: {authority.Status}");
-                WriteObject(authority with { Topology = Topology });
+                WriteVerbose($"{ca.Path}: {ca.Status}");
+                WriteObject(ca with { Topology = Topology });
             }
         });
     }

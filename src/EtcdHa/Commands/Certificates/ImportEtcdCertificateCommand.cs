@@ -81,7 +81,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
         StagingFolder staging, IReadOnlyList<MemberWork> works, DateTimeOffset now, IPipeline pipeline, CancellationToken cancellationToken)
     {
         EtcdTopology topology = works[0].Topology;
-        EtcdCertificateAuthority authority = staging.Authority.Read(now);
+        EtcdCertificateAuthority ca = staging.Ca.Read(now);
         List<EtcdMemberCertificate> imported = [];
         foreach (string file in _files.Distinct(StringComparer.Ordinal))
         {
@@ -101,7 +101,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
 
         if (imported.Count > 0)
         {
-            foreach (string warning in CertificateChecks.AuthorityWarnings(authority, imported.Max(c => c.NotAfter) - now, now))
+            foreach (string warning in CertificateChecks.CaWarnings(ca, imported.Max(c => c.NotAfter) - now, now))
             {
                 pipeline.WriteWarning(warning);
             }

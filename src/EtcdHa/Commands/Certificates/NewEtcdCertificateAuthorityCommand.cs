@@ -26,10 +26,10 @@ public sealed class NewEtcdCertificateAuthorityCommand : MemberCommand
     {
         foreach (MemberWork work in members)
         {
-            EtcdCertificateAuthority authority = await new StagingFolder(work.StagingPath).Authority.EnsureAsync(
+            EtcdCertificateAuthority ca = await new StagingFolder(work.StagingPath).Ca.EnsureAsync(
                 work.Topology, DateTimeOffset.UtcNow, cancellationToken);
-            pipeline.WriteVerbose($"{authority.Path}: {authority.Status}");
-            pipeline.WriteObject(authority);
+            pipeline.WriteVerbose($"{ca.Path}: {ca.Status}");
+            pipeline.WriteObject(ca);
         }
     }
 }

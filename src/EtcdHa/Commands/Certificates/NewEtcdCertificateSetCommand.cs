@@ -42,11 +42,11 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
         {
             var staging = new StagingFolder(folder.Key);
             EtcdTopology topology = folder.First().Topology;
-            EtcdCertificateAuthority authority = staging.HasCertificates
-                ? staging.Authority.Read(now)
-                : await staging.Authority.EnsureAsync(topology, now, cancellationToken);
-            pipeline.WriteVerbose($"{authority.Path}: {authority.Status}");
-            foreach (string warning in CertificateChecks.AuthorityWarnings(authority, topology.CertificateValidity, now))
+            EtcdCertificateAuthority ca = staging.HasCertificates
+                ? staging.Ca.Read(now)
+                : await staging.Ca.EnsureAsync(topology, now, cancellationToken);
+            pipeline.WriteVerbose($"{ca.Path}: {ca.Status}");
+            foreach (string warning in CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now))
             {
                 pipeline.WriteWarning(warning);
             }

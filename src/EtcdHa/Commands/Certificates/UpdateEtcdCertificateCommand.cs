@@ -82,7 +82,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        EtcdTopology topology = Wanted(cluster);
+        EtcdTopology topology = Desired(cluster);
         EtcdMember[] members = [.. topology.Members.Where(m => cluster.Members.Any(chosen => chosen.Name == m.Name))];
         var settings = new RenewalSettings
         {
@@ -91,7 +91,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             IsTopologyNew = KeyAlgorithm is not null || AddSan.Length > 0,
         };
         using CertificateRenewal renewal = cluster.Renewal(topology, settings);
-        IReadOnlyList<MemberRenewal> found = await renewal.LookAsync(
+        IReadOnlyList<MemberRenewal> found = await renewal.ObserveAsync(
             members, Name ?? KubeadmCertificates.LeafNames, Within, cluster.Events, cancellationToken);
         if (found.Count < members.Length)
         {
@@ -148,7 +148,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             {
                 ClientRenewal client = await cluster.ClientRenewalAsync(topology, host, ThisRun, cancellationToken);
                 opened.Add(client);
-                await client.LookAsync(cancellationToken);
+                await client.ObserveAsync(cancellationToken);
                 if (Within is not { } within || client.IsDue(within))
                 {
                     due.Add(client);
@@ -182,9 +182,9 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             return requested.Length == 0;
         }
 
-        await using ClusterHealth health = cluster.Health();
-        Governor governor = cluster.Governor(health, ThisRun, new GovernorSettings());
-        await governor.LockAsync([.. renewed.Select(r => r.Member)], cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, new QuorumGuardSettings());
+        await quorumGuard.LockAsync([.. renewed.Select(r => r.Member)], cancellationToken);
         if (!await renewal.RenewAllAsync(renewed, cluster.Pipeline.WriteObject, cluster.Events, cancellationToken))
         {
             return false;
@@ -212,7 +212,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
         }
     }
 
-    private EtcdTopology Wanted(ClusterWork cluster)
+    private EtcdTopology Desired(ClusterWork cluster)
     {
         EtcdTopology topology = cluster.Topology;
         if (KeyAlgorithm is { } algorithm)

@@ -87,14 +87,15 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
                 {
                     ResolvedSshTarget target = Targets.Resolve(host, cluster.Key);
                     await using HostSession session = await HostSession.OpenAsync(connector, target, null, token, output.Log);
-                    (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneLook.OfApiServerAsync(session, cluster.Key, token);
-                    string? kubeadm = file?.Text ?? (await session.AskAsync(KubeadmConfigMap.Query, token))?.Text;
+                    (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.OfApiServerAsync(
+                        session, cluster.Key, token);
+                    string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
                     // One configuration for all hosts.
                     if (kubeadm is not null && Interlocked.Exchange(ref told, 1) == 0)
                     {
                         string source = file?.Source ?? KubeadmConfigMap.Name;
-                        rows = [.. rows, .. await ControlPlaneLook.OfKubeadmAsync(session, cluster.Key, kubeadm, source, token)];
+                        rows = [.. rows, .. await ControlPlaneInspector.OfKubeadmAsync(session, cluster.Key, kubeadm, source, token)];
                     }
 
                     rows = [.. rows.Where(r => r.EndpointOf is null || cluster.Contains(r.EndpointOf))];

@@ -71,7 +71,7 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
             {
                 servers.Add(await cluster.ApiServerUpdateAsync(host, ThisRun, timeout, cancellationToken));
                 servers[^1].AlwaysRestarts = Restart;
-                await servers[^1].LookAsync(Force, cancellationToken);
+                await servers[^1].ObserveAsync(Force, cancellationToken);
             }
 
             string endpoints = string.Join(", ", cluster.Topology.ClientUrls());
@@ -122,7 +122,7 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
     {
         HostSession session = server.Session;
         cluster.Events.Progress(null, $"Updating the API server on {session.HostName}");
-        await server.LookAsync(Force, cancellationToken);
+        await server.ObserveAsync(Force, cancellationToken);
         cluster.Pipeline.WriteObject(await server.RunAsync(cluster.ClientMemberFor(session), cancellationToken));
         await session.EndEarlierRunAsync(cancellationToken);
     }
@@ -147,10 +147,10 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
     {
         foreach (HostSession session in servers.Select(s => s.Session))
         {
-            if (await session.AskAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
+            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
             {
                 var kubeadm = new KubeadmConfigUpdate(cluster.Topology, cluster.StagingPath, session, found);
-                await kubeadm.LookAsync(cancellationToken);
+                await kubeadm.ObserveAsync(cancellationToken);
                 return kubeadm;
             }
         }

@@ -11,13 +11,13 @@ namespace EtcdHa.Commands;
 internal sealed class ClusterRun(
     ClusterWork cluster, RunIdentity identity, int kubeletTimeout, int healthTimeout, bool mayLoseQuorum)
 {
-    /// <summary>As <see cref="GovernorSettings.ChecksV2Store"/>.</summary>
+    /// <summary>As <see cref="QuorumGuardSettings.ChecksV2Store"/>.</summary>
     public bool ChecksV2Store { get; init; }
 
     /// <param name="row">Given every step's result as it ends; null: nobody.</param>
     public async Task<EtcdRun> RunAsync(EtcdPlan plan, Action<EtcdPlanStepResult>? row, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         HostRun hostRun = cluster.RunOf(identity.On(plan.Topology, PlanDocument.Sha256(plan)));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         var runner = new PlanRunner(cluster.Hosts, hostRun, journal, health, Settings, TimeProvider.System);
@@ -30,7 +30,7 @@ internal sealed class ClusterRun(
     public async Task<EtcdRun?> InstallAsync(
         EtcdPlanSettings settings, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         HostRun hostRun = cluster.RunOf(identity.On(cluster.Topology));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         var installer = new ClusterInstaller(cluster.Hosts, hostRun, journal, health, Settings, TimeProvider.System);
@@ -59,7 +59,7 @@ internal sealed class ClusterRun(
         ThrottleLimit = cluster.ThrottleLimit,
         KubeletTimeout = TimeSpan.FromSeconds(kubeletTimeout),
         HealthTimeout = TimeSpan.FromSeconds(healthTimeout),
-        Governor = new GovernorSettings
+        QuorumGuard = new QuorumGuardSettings
         {
             Health = TimeSpan.FromSeconds(healthTimeout),
             MayLoseQuorum = mayLoseQuorum,

@@ -54,7 +54,7 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
-        Guard = new(topology, stagingPath, request, Hosts, Health, throttleLimit, TimeProvider.System);
+        Guard = new(topology, stagingPath, request, Hosts, Client, throttleLimit, TimeProvider.System);
         await Guard.CheckAsync(cancellationToken);
         if (run is not null)
         {
@@ -65,8 +65,9 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>The same cluster with another topology, for work on some of its members. It has connections of its own.</summary>
-    public ClusterWork With(EtcdTopology wanted, params string[] names) => new(
-        wanted, [.. wanted.Members.Where(m => names.Contains(m.Name))], stagingPath, throttleLimit, activity, pipeline, connector, targets)
+    public ClusterWork With(EtcdTopology desired, params string[] names) => new(
+        desired, [.. desired.Members.Where(m => names.Contains(m.Name))], stagingPath, throttleLimit, activity, pipeline, connector,
+        targets)
     {
         Hosts = { Guard = Guard },
     };
@@ -101,7 +102,7 @@ internal sealed class ClusterWork(
     /// <summary>Refuses to work on some members only.</summary>
     /// <param name="command">The cmdlet that can do no less.</param>
     /// <exception cref="EtcdTopologyException"><c>ClusterNotWhole</c>.</exception>
-    public void RequireWhole(string command)
+    public void RequireAllMembers(string command)
     {
         if (members.Count < topology.Members.Count)
         {
@@ -151,12 +152,12 @@ internal sealed class ClusterWork(
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
     /// <summary>Talks to the members: directly unless the topology sets throughSsh, and through SSH if that fails.</summary>
-    public ClusterHealth Health() => new(AnyWay(), Hosts, stagingPath, AnswerTime);
+    public EtcdClusterClient Client() => new(ProbeWithFallback(), Hosts, stagingPath, AnswerTime);
 
     /// <summary>Renews certificates of the members.</summary>
-    /// <param name="wanted">The topology that says what they are to be.</param>
-    public CertificateRenewal Renewal(EtcdTopology wanted, RenewalSettings settings) => new(
-        wanted, stagingPath, Hosts, new ServedCertificates(connector, directFirst: !topology.ThroughSsh), AnyWay(), settings,
+    /// <param name="desired">The topology that says what they are to be.</param>
+    public CertificateRenewal Renewal(EtcdTopology desired, RenewalSettings settings) => new(
+        desired, stagingPath, Hosts, new ServedCertificates(connector, directFirst: !topology.ThroughSsh), ProbeWithFallback(), settings,
         new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
 
     /// <summary>The hosts may be changed from now on.</summary>
@@ -166,7 +167,7 @@ internal sealed class ClusterWork(
     /// <param name="health">Talks to the members.</param>
     /// <param name="identity">Who disturbs them.</param>
     /// <param name="settings">Limits.</param>
-    public Governor Governor(ClusterHealth health, RunIdentity identity, GovernorSettings settings)
+    public QuorumGuard QuorumGuard(EtcdClusterClient health, RunIdentity identity, QuorumGuardSettings settings)
     {
         Begin(identity);
         return new(topology, Hosts, health, settings, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
@@ -181,16 +182,16 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>The alarms that are raised now.</summary>
-    public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(ClusterHealth health, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(EtcdClusterClient health, CancellationToken cancellationToken)
     {
-        ClusterView view = await LookAsync(health, [], cancellationToken);
+        ClusterView view = await ObserveAsync(health, [], cancellationToken);
         return [.. (await ClusterAlarms.ListAsync(health, view, cancellationToken)).Select(a => a with { StagingPath = stagingPath })];
     }
 
     /// <summary>How the members' data stands beside each other.</summary>
-    public async Task<IReadOnlyList<EtcdDataComparison>> CompareDataAsync(ClusterHealth health, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdDataComparison>> CompareDataAsync(EtcdClusterClient health, CancellationToken cancellationToken)
     {
-        ClusterView view = await LookAsync(health, [], cancellationToken);
+        ClusterView view = await ObserveAsync(health, [], cancellationToken);
         return
         [
             .. (await DataComparison.CompareAsync(health, view, cancellationToken)).Select(row => row with { StagingPath = stagingPath }),
@@ -198,7 +199,7 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>Saves the data of the members this works on.</summary>
-    public ClusterBackup Backup(ClusterHealth health)
+    public ClusterBackup Backup(EtcdClusterClient health)
         => new(topology, members, Hosts, health, throttleLimit, Events, TimeProvider.System);
 
     /// <summary>The backups that the hosts take by themselves.</summary>
@@ -208,17 +209,17 @@ internal sealed class ClusterWork(
     /// <param name="current">The topology with the schedule that is recorded now.</param>
     public async Task WriteBackupScheduleAsync(EtcdTopology current, CancellationToken cancellationToken)
     {
-        EtcdBackupSchedule schedule = await BackupSchedule.LookAsync(current, Hosts, TimeProvider.System, cancellationToken);
+        EtcdBackupSchedule schedule = await BackupSchedule.ObserveAsync(current, Hosts, TimeProvider.System, cancellationToken);
         pipeline.WriteObject(schedule with { StagingPath = stagingPath });
     }
 
-    public Defragmentation Defragmentation(Governor governor, DefragmentationSettings settings)
-        => new(topology, Hosts, governor, settings, Events, TimeProvider.System);
+    public Defragmentation Defragmentation(QuorumGuard quorumGuard, DefragmentationSettings settings)
+        => new(topology, Hosts, quorumGuard, settings, Events, TimeProvider.System);
 
     /// <summary>Saves the cluster's data into the staging folder, and proves it.</summary>
     /// <param name="without">Members whose data is not taken.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
-    public async Task SaveAsync(ClusterHealth health, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
+    public async Task SaveAsync(EtcdClusterClient health, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
         EtcdMember source = rows.Where(r => without.All(m => m.Name != r.Member!.Name))
@@ -245,7 +246,7 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
     public async Task SaveFirstAsync(object subject, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = Health();
+        await using EtcdClusterClient health = Client();
         try
         {
             await SaveAsync(health, without, cancellationToken);
@@ -259,31 +260,31 @@ internal sealed class ClusterWork(
     /// <summary>Disturbs members one after the other; one that fails is an error of its own, and so is each that is not touched because of
     /// it.</summary>
     public Task RollAsync(
-        Governor governor,
+        QuorumGuard quorumGuard,
         IReadOnlyList<EtcdMember> chosen,
-        Func<EtcdMember, CancellationToken, Task> disturb,
+        Func<EtcdMember, CancellationToken, Task> disrupt,
         CancellationToken cancellationToken)
-        => governor.RollAsync(
+        => quorumGuard.RollAsync(
             chosen,
             (member, token) =>
             {
                 Report(member, activity);
-                return disturb(member, token);
+                return disrupt(member, token);
             },
             Events.HostFailed,
             (member, failed) => Events.HostFailed(member, new EtcdClusterException("MemberNotDisturbed", member, failed.Name)),
             cancellationToken);
 
     /// <summary>Looks at the running cluster, and at the hosts of some members.</summary>
-    public Task<ClusterView> LookAsync(ClusterHealth health, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
-        => new ClusterWatch(topology, health, Hosts, TimeProvider.System).LookAsync(members, cancellationToken);
+    public Task<ClusterView> ObserveAsync(EtcdClusterClient health, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+        => new ClusterObserver(topology, health, Hosts, TimeProvider.System).ObserveAsync(members, cancellationToken);
 
     /// <summary>Records a change in the operator's topology file, or warns that the file cannot be written.</summary>
     public void FollowFile(Func<EtcdTopology, EtcdTopology> change)
         => TopologyRecorder.RecordInFile(topology, stagingPath, change, pipeline.WriteWarning);
 
     /// <summary>Records the cluster's identity and a member that changed in the operator's topology file.</summary>
-    public void FollowFile(EtcdTopology wanted, EtcdMember changed) => FollowFile(file => file.WithMemberOf(wanted, changed));
+    public void FollowFile(EtcdTopology desired, EtcdMember changed) => FollowFile(file => file.WithMemberOf(desired, changed));
 
     public async ValueTask DisposeAsync()
     {
@@ -309,12 +310,12 @@ internal sealed class ClusterWork(
 
     /// <summary>Renews the API servers' client on a host of the control plane, which is connected to now.</summary>
     public async Task<ClientRenewal> ClientRenewalAsync(
-        EtcdTopology wanted, EtcdSshTarget host, RunIdentity identity, CancellationToken cancellationToken)
+        EtcdTopology desired, EtcdSshTarget host, RunIdentity identity, CancellationToken cancellationToken)
     {
         HostRun run = RunOf(identity.On(topology));
         HostSession session = await HostSession.OpenAsync(connector, targets.Resolve(host, topology), run, cancellationToken);
         var probe = new HealthProbe(new EtcdHealthClient(), connector, targets, host);
-        return new ClientRenewal(wanted, stagingPath, session, probe, run.Log, TimeProvider.System);
+        return new ClientRenewal(desired, stagingPath, session, probe, run.Log, TimeProvider.System);
     }
 
     /// <summary>Lets the API server of a control plane's host, which is connected to now, use the members.</summary>
@@ -341,14 +342,14 @@ internal sealed class ClusterWork(
             ApiServerOn(host, await HostSession.OpenAsync(connector, targets.Resolve(host, topology), run, token), timeout),
         timeout, Events, TimeProvider.System);
 
-    private HealthProbe AnyWay() => new(new EtcdHealthClient(), connector, targets, directFirst: !topology.ThroughSsh);
+    private HealthProbe ProbeWithFallback() => new(new EtcdHealthClient(), connector, targets, directFirst: !topology.ThroughSsh);
 
     private void Report(EtcdMember? member, string text)
     {
         if (member is null)
         {
             pipeline.WriteVerbose(text);
-            _parent.Tell(text);
+            _parent.Report(text);
             return;
         }
 

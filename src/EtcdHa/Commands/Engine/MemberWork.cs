@@ -7,5 +7,5 @@ namespace EtcdHa.Commands;
 internal sealed record MemberWork(EtcdTopology Topology, EtcdMember Member, string StagingPath)
 {
     /// <summary>The member on its host.</summary>
-    public MemberSite Site(HostSession session) => new(Topology, Member, session.HostName, StagingPath);
+    public MemberTarget Target(HostSession session) => new(Topology, Member, session.HostName, StagingPath);
 }

@@ -143,13 +143,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         ISshConnector connector = _connections!.Through(hops => SshParameters.Connector(pipeline, hops));
         var importer = new ClusterImporter(known, connector, targets, new EtcdHealthClient(), ThrottleLimit);
         ImportedCluster? found;
-        await using (var look = new ClusterWork(
+        await using (var work = new ClusterWork(
             known, known.Members, _staging, ThrottleLimit, "Importing the cluster", pipeline, connector, targets))
         {
-            var refresher = new ClusterRefresher(known, _staging, importer, connector, targets, ThrottleLimit, look.Events);
+            var refresher = new ClusterRefresher(known, _staging, importer, connector, targets, ThrottleLimit, work.Events);
             found = Refresh
-                ? await refresher.LookAsync(cancellationToken)
-                : await importer.LookAsync(KubernetesVersion, look.Events, cancellationToken);
+                ? await refresher.ObserveAsync(cancellationToken)
+                : await importer.ObserveAsync(KubernetesVersion, work.Events, cancellationToken);
         }
 
         if (found is null)
@@ -167,8 +167,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
                 return;
             }
 
-            key = IncludeCaKey ? await importer.ReadAuthorityKeyAsync(found, cancellationToken) : null;
-            ImportedCertificates certificates = found.Certificates with { AuthorityKey = key };
+            key = IncludeCaKey ? await importer.ReadCaKeyAsync(found, cancellationToken) : null;
+            ImportedCertificates certificates = found.Certificates with { CaKey = key };
             found.Warnings.ToList().ForEach(pipeline.WriteWarning);
             if (Refresh)
             {

@@ -69,7 +69,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
                 + $"{pass} was begun last. Update-EtcdCertificateAuthority goes on with it, with -Undo back to the old one.");
         }
 
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         var comparer = new ClusterComparer(
             cluster.Hosts, SkipMembership ? null : health, cluster.ThrottleLimit, TimeProvider.System);
         IReadOnlyList<EtcdDifference> differences =

@@ -31,7 +31,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdMemberFiles))]
-public sealed class CopyEtcdMemberFilesCommand : GovernedCommand
+public sealed class CopyEtcdMemberFilesCommand : GuardedCommand
 {
     /// <summary>Replaces a CA certificate on a host that is another one.</summary>
     [Parameter]
@@ -53,12 +53,12 @@ public sealed class CopyEtcdMemberFilesCommand : GovernedCommand
     }
 
     private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, IStepWatch watch, CancellationToken cancellationToken)
+        MemberWork work, HostSession session, HostOutput output, IChangeHook watch, CancellationToken cancellationToken)
     {
         (IReadOnlyList<StagedFile> pki, string config) =
             StagedMember.Read(work.StagingPath, work.Member, work.Topology.HoldsCaKey(work.Member));
         output.Write(await MemberFilesCopier.CopyAsync(
-            session, work.Site(session), MemberSteps.MemberFiles(work.Topology, pki, config), Force, new StepTools(output.Log, watch),
+            session, work.Target(session), MemberSteps.MemberFiles(work.Topology, pki, config), Force, new StepTools(output.Log, watch),
             cancellationToken));
     }
 

@@ -113,11 +113,11 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
         {
             IReadOnlyList<EtcdContainerImage> images = await HostKubeadm.ImagesAsync(
                 connector, target, version is null ? null : Core.Spec.Releases.KubernetesVersion.Parse(version), cancellationToken);
-            pipeline.WriteObjects(images.Where(IsWanted));
+            pipeline.WriteObjects(images.Where(IsDesired));
         }
     }
 
-    private bool IsWanted(EtcdContainerImage image) => KubeadmImages.IsEtcd(image) ? !(All && ExternalEtcd) : All;
+    private bool IsDesired(EtcdContainerImage image) => KubeadmImages.IsEtcd(image) ? !(All && ExternalEtcd) : All;
 
     private void Write(EtcdTopology topology, object target)
     {
@@ -126,7 +126,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
         {
             if (All)
             {
-                WriteObject(KubeadmImages.All(topology, ImageRepository).Where(IsWanted), enumerateCollection: true);
+                WriteObject(KubeadmImages.All(topology, ImageRepository).Where(IsDesired), enumerateCollection: true);
             }
             else
             {

@@ -35,7 +35,7 @@ public sealed class GetEtcdPlanCommand : PlanCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         var planner = new ClusterPlanner(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System);
         Planned planned = await planner.PlanAsync(cluster.Request(Settings), cluster.Events, cancellationToken);
         if (planned.Plan is { } plan)

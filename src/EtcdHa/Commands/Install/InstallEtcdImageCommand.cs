@@ -47,6 +47,6 @@ public sealed class InstallEtcdImageCommand : HostCommand
         MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
     {
         output.Write(await ImagePuller.PullAsync(
-            session, work.Site(session), TimeSpan.FromSeconds(TimeoutSec), output.Log, cancellationToken));
+            session, work.Target(session), TimeSpan.FromSeconds(TimeoutSec), output.Log, cancellationToken));
     }
 }

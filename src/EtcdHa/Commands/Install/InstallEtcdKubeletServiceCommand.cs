@@ -35,7 +35,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdKubeletService))]
-public sealed class InstallEtcdKubeletServiceCommand : GovernedCommand
+public sealed class InstallEtcdKubeletServiceCommand : GuardedCommand
 {
     /// <summary>Seconds the kubelet has to come up.</summary>
     [Parameter, ValidateRange(1, 600)]
@@ -47,10 +47,10 @@ public sealed class InstallEtcdKubeletServiceCommand : GovernedCommand
     private protected override string Effect => "Place the kubelet's drop-in and configuration, restart the kubelet when they changed";
 
     private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, IStepWatch watch, CancellationToken cancellationToken)
+        MemberWork work, HostSession session, HostOutput output, IChangeHook watch, CancellationToken cancellationToken)
     {
-        MemberSite site = work.Site(session);
+        MemberTarget target = work.Target(session);
         var tools = new StepTools(output.Log, watch) { KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec) };
-        output.Write(await KubeletInstaller.InstallAsync(session, site, site.Kubelet, tools, cancellationToken));
+        output.Write(await KubeletInstaller.InstallAsync(session, target, target.Kubelet, tools, cancellationToken));
     }
 }

@@ -31,7 +31,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdStaticPod))]
-public sealed class InstallEtcdStaticPodCommand : GovernedCommand
+public sealed class InstallEtcdStaticPodCommand : GuardedCommand
 {
     /// <summary>What writes the manifest: Native (EtcdHa, the default) or Kubeadm (kubeadm on the host).</summary>
     [Parameter]
@@ -55,12 +55,12 @@ public sealed class InstallEtcdStaticPodCommand : GovernedCommand
     private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);
 
     private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, IStepWatch watch, CancellationToken cancellationToken)
+        MemberWork work, HostSession session, HostOutput output, IChangeHook watch, CancellationToken cancellationToken)
     {
         ExpectedFiles? expected = SkipFileCheck ? null : StagedMember.Expect(work.StagingPath, work.Member, includesCaKey: false);
-        MemberSite site = work.Site(session) with { Settings = new EtcdPlanSettings { StaleData = StaleData } };
+        MemberTarget target = work.Target(session) with { Settings = new EtcdPlanSettings { StaleData = StaleData } };
         EtcdStaticPod pod = await StaticPodInstaller.InstallAsync(
-            session, site, expected, Generator, new StepTools(output.Log, watch), cancellationToken);
+            session, target, expected, Generator, new StepTools(output.Log, watch), cancellationToken);
         if (pod.Status == EtcdChange.Unchanged)
         {
             // An earlier step of the pipeline may have repaired the file that made etcd crash.

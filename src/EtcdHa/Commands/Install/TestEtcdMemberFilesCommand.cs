@@ -47,8 +47,8 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
     private protected override async Task RunAsync(
         MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
     {
-        IReadOnlyList<CheckedFile> files = await session.AskAsync(
-            MemberFilesChecker.Query(work.Site(session), ExpectedFilesOf(work), DateTimeOffset.UtcNow), cancellationToken);
+        IReadOnlyList<CheckedFile> files = await session.QueryAsync(
+            MemberFilesChecker.Query(work.Target(session), ExpectedFilesOf(work), DateTimeOffset.UtcNow), cancellationToken);
         EtcdFileCheck[] rows = [.. files.Select(f => f.Row)];
         Interlocked.Add(ref _wrong, rows.Count(r => !r.Passed));
         if (!Quiet)

@@ -48,7 +48,7 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         IReadOnlyList<EtcdAlarm> raised = await cluster.AlarmsAsync(health, cancellationToken);
         bool makesRoom = Recover && raised.Any(a => a.Alarm == EtcdAlarmKind.NoSpace);
         string effect = (makesRoom ? "Compact, defragment each database, and clear the alarms " : "Clear the alarms ")
@@ -58,10 +58,10 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
             return;
         }
 
-        var limits = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        Governor governor = cluster.Governor(health, ThisRun, limits);
-        var alarms = new ClusterAlarms(cluster.Topology, health, governor, cluster.Events);
-        Defragmentation defragmentation = cluster.Defragmentation(governor, new() { Pause = TimeSpan.Zero });
+        var limits = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, limits);
+        var alarms = new ClusterAlarms(cluster.Topology, health, quorumGuard, cluster.Events);
+        Defragmentation defragmentation = cluster.Defragmentation(quorumGuard, new() { Pause = TimeSpan.Zero });
         await alarms.ClearAsync(raised, Recover ? MakeRoomAsync : null, cancellationToken);
 
         Task MakeRoomAsync(CancellationToken token) => alarms.MakeRoomAsync(

@@ -28,7 +28,7 @@ public sealed class CompareEtcdDataCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         cluster.Pipeline.WriteObjects(await cluster.CompareDataAsync(health, cancellationToken));
     }
 }

@@ -21,7 +21,7 @@ public sealed class GetEtcdAlarmCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         cluster.Pipeline.WriteObjects(await cluster.AlarmsAsync(health, cancellationToken));
     }
 }

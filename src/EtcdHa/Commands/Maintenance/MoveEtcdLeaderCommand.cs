@@ -31,9 +31,9 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        var watch = new ClusterWatch(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
-        ClusterView view = await watch.LookAsync([], cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        var watch = new ClusterObserver(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
+        ClusterView view = await watch.ObserveAsync([], cancellationToken);
         if (view.Quorum.Leader == To && To is not null)
         {
             cluster.Pipeline.WriteObject(view.Quorum with { StagingPath = cluster.StagingPath });
@@ -45,7 +45,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
         if (await cluster.Pipeline.ShouldProcessAsync(leader, effect))
         {
             await LeaderMove.RunAsync(health, view, [], To, cluster.Pipeline.WriteVerbose, cancellationToken);
-            ClusterView after = await watch.LookAsync([], cancellationToken);
+            ClusterView after = await watch.ObserveAsync([], cancellationToken);
             cluster.Pipeline.WriteObject(after.Quorum with { StagingPath = cluster.StagingPath });
         }
     }

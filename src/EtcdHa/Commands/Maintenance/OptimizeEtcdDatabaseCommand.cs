@@ -70,8 +70,8 @@ public sealed class OptimizeEtcdDatabaseCommand : ClusterCommand
             Pause = TimeSpan.FromSeconds(PauseSec),
             IsOffline = Offline,
         };
-        await using ClusterHealth health = cluster.Health();
-        ClusterView view = await cluster.LookAsync(health, cluster.Members, cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        ClusterView view = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
         EtcdDefragmentation[] found = [.. cluster.Members.Select(m => Defragmentation.Of(view, m))];
         cluster.Pipeline.WriteObjects(found.Where(d => !settings.IsWorthIt(d)).Select(Staged));
         Dictionary<string, EtcdDefragmentation> worthIt = found.Where(settings.IsWorthIt).ToDictionary(d => d.Member.Name);
@@ -80,8 +80,8 @@ public sealed class OptimizeEtcdDatabaseCommand : ClusterCommand
             m => $"Defragment its database of {EtcdHealthText.Size(worthIt[m.Name].SizeBefore)}, {worthIt[m.Name].FreePercent} % free");
         if (chosen.Count > 0)
         {
-            var limits = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-            Defragmentation work = cluster.Defragmentation(cluster.Governor(health, ThisRun, limits), settings);
+            var limits = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+            Defragmentation work = cluster.Defragmentation(cluster.QuorumGuard(health, ThisRun, limits), settings);
             await work.RunAsync(chosen, row => cluster.Pipeline.WriteObject(Staged(row)), cancellationToken);
         }
 

@@ -47,14 +47,14 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
             return;
         }
 
-        await using ClusterHealth health = cluster.Health();
-        var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        Governor governor = cluster.Governor(health, ThisRun, settings);
-        await cluster.RollAsync(governor, chosen, async (member, token) =>
+        await using EtcdClusterClient health = cluster.Client();
+        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        await cluster.RollAsync(quorumGuard, chosen, async (member, token) =>
         {
             HostSession session = await cluster.Hosts.OpenAsync(member, token);
             EtcdMemberRestart result = await MemberRestart.RunAsync(
-                governor, session, cluster.Topology, member, token);
+                quorumGuard, session, cluster.Topology, member, token);
             cluster.Pipeline.WriteObject(result with { StagingPath = cluster.StagingPath });
         }, cancellationToken);
     }

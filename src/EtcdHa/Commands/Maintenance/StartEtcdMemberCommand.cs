@@ -33,8 +33,8 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        ClusterView before = await cluster.LookAsync(health, cluster.Members, cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        ClusterView before = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
         var startable = new List<EtcdMember>();
 
         // After one that fails no other is touched: those that are sure to start come first, and those whose hosts do not answer last.
@@ -61,10 +61,10 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
         }
 
         TimeSpan limit = TimeSpan.FromSeconds(HealthTimeoutSec);
-        Governor governor = cluster.Governor(health, ThisRun, new GovernorSettings { Health = limit });
-        await cluster.RollAsync(governor, chosen, async (member, token) =>
-            await MemberStop.StartAsync(governor, await cluster.Hosts.OpenAsync(member, token), member, token), cancellationToken);
-        ClusterView view = await MemberStop.AwaitAsync(governor, chosen, limit, TimeProvider.System, cancellationToken);
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, new QuorumGuardSettings { Health = limit });
+        await cluster.RollAsync(quorumGuard, chosen, async (member, token) =>
+            await MemberStop.StartAsync(quorumGuard, await cluster.Hosts.OpenAsync(member, token), member, token), cancellationToken);
+        ClusterView view = await MemberStop.AwaitAsync(quorumGuard, chosen, limit, TimeProvider.System, cancellationToken);
         if (before.Quorum.HasQuorum != true)
         {
             // With a quorum, the quorum guard has compared each member already.

@@ -45,23 +45,23 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        ClusterView before = await cluster.LookAsync(health, cluster.Members, cancellationToken);
-        string effect = QuorumRule.Decide(new Disturbance(EtcdQuorumStep.Stop, cluster.Members), before, TimeSpan.Zero).Text;
+        await using EtcdClusterClient health = cluster.Client();
+        ClusterView before = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
+        string effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, cluster.Members), before, TimeSpan.Zero).Text;
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => $"Stop etcd until Start-EtcdMember ({effect})");
         if (chosen.Count == 0)
         {
             return;
         }
 
-        var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        Governor governor = cluster.Governor(health, ThisRun, settings);
-        await governor.ClearStopAsync(chosen, cancellationToken);
-        await ClusterLook.ForEachHostAsync(chosen, ThrottleLimit, cluster.Events, async (member, token) =>
+        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        await quorumGuard.WaitUntilSafeToStopAsync(chosen, cancellationToken);
+        await ParallelHosts.ForEachHostAsync(chosen, ThrottleLimit, cluster.Events, async (member, token) =>
         {
             cluster.Events.Progress(member, "Waiting for etcd's end");
-            await MemberStop.StopAsync(governor, await cluster.Hosts.OpenAsync(member, token), cluster.Topology, member, token);
+            await MemberStop.StopAsync(quorumGuard, await cluster.Hosts.OpenAsync(member, token), cluster.Topology, member, token);
         }, cancellationToken);
-        await cluster.WriteMembersAsync(await governor.LookAsync(chosen, cancellationToken), chosen, cancellationToken);
+        await cluster.WriteMembersAsync(await quorumGuard.ObserveAsync(chosen, cancellationToken), chosen, cancellationToken);
     }
 }

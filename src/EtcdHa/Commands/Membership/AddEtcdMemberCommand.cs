@@ -46,17 +46,17 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         EtcdMember added = TopologyRules.ValidateMember(NewMember);
-        EtcdQuorum now = await LookAsync(cluster, added, cancellationToken);
-        EtcdTopology wanted = Wanted(cluster, added, now);
-        await using ClusterWork work = cluster.With(wanted, added.Name);
+        EtcdQuorum now = await ObserveAsync(cluster, added, cancellationToken);
+        EtcdTopology desired = Desired(cluster, added, now);
+        await using ClusterWork work = cluster.With(desired, added.Name);
         await cluster.Guard!.CheckNewHostAsync(work.Hosts, added, cancellationToken);
-        string effect = $"Add it to {cluster.Topology}: {wanted.Members.Count} members, quorum {(wanted.Members.Count / 2) + 1}";
+        string effect = $"Add it to {cluster.Topology}: {desired.Members.Count} members, quorum {(desired.Members.Count / 2) + 1}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{added} ({work.Hosts.NameOf(added)})", effect))
         {
             string finish = $"Add-EtcdMember '{added.Name}={added.Address}'";
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Joined, finish, JoinAsync, cancellationToken);
+            await ChangeAsync(work, desired, EtcdMembershipStatus.Joined, finish, JoinAsync, cancellationToken);
             if (now.Members.Count == 1)
             {
                 cluster.Pipeline.WriteWarning(
@@ -78,7 +78,7 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     }
 
     // An earlier run may have come as far as to the topology, or to the cluster's list.
-    private static EtcdTopology Wanted(ClusterWork cluster, EtcdMember added, EtcdQuorum now)
+    private static EtcdTopology Desired(ClusterWork cluster, EtcdMember added, EtcdQuorum now)
     {
         EtcdTopology topology = cluster.Topology;
         bool isThere = topology.Members.Any(m => m.Name == added.Name);

@@ -38,12 +38,12 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="changing">The member that is to change; of the others each must be where the topology has it, and vote.</param>
     /// <param name="moved">The same member where an interrupted run may have brought it.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>, <c>EtcdMembersDiffer</c>: nothing was touched.</exception>
-    private protected static async Task<EtcdQuorum> LookAsync(
+    private protected static async Task<EtcdQuorum> ObserveAsync(
         ClusterWork cluster, EtcdMember changing, CancellationToken cancellationToken, EtcdMember? moved = null)
     {
         EtcdQuorum found = await ListAsync(cluster, cancellationToken);
         // A cluster that runs has one: another, made now, nobody would trust.
-        new StagingFolder(cluster.StagingPath).Authority.Read(DateTimeOffset.UtcNow);
+        new StagingFolder(cluster.StagingPath).Ca.Read(DateTimeOffset.UtcNow);
         EtcdMember[] expected = [.. cluster.Topology.Members.Where(m => m.Name != changing.Name)];
         string[] others =
         [
@@ -59,16 +59,16 @@ public abstract class MembershipCommand : PlanCommand
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
     private protected static async Task<EtcdQuorum> ListAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        EtcdQuorum found = (await cluster.LookAsync(health, [], cancellationToken)).Quorum;
+        await using EtcdClusterClient health = cluster.Client();
+        EtcdQuorum found = (await cluster.ObserveAsync(health, [], cancellationToken)).Quorum;
         return found.IsListKnown ? found
             : throw new EtcdClusterException("EtcdMembersUnknown", cluster.Topology, string.Join("; ", found.Problems)) { Subject = found };
     }
 
     /// <summary>Checks the topology as it is to be; what is allowed and may surprise is told.</summary>
-    private protected static EtcdTopology Validated(ClusterWork cluster, EtcdTopology wanted)
+    private protected static EtcdTopology Validated(ClusterWork cluster, EtcdTopology desired)
     {
-        ValidatedTopology validated = TopologyRules.Validate(wanted);
+        ValidatedTopology validated = TopologyRules.Validate(desired);
         foreach (string warning in validated.Warnings)
         {
             cluster.Pipeline.WriteWarning(warning);
@@ -107,7 +107,7 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="work">Gives false when it failed, which was told.</param>
     private protected async Task WorkAsync(ClusterWork cluster, string finishCommand, Func<ClusterMembership, Task<bool>> work)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         HostRun hostRun = cluster.RunOf(ThisRun.On(cluster.Topology));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
@@ -115,7 +115,7 @@ public abstract class MembershipCommand : PlanCommand
         {
             ThrottleLimit = ThrottleLimit,
             HealthTimeout = time,
-            Governor = new GovernorSettings { Health = time, MayLoseQuorum = MayLoseQuorum },
+            QuorumGuard = new QuorumGuardSettings { Health = time, MayLoseQuorum = MayLoseQuorum },
         };
         var membership = new ClusterMembership(
             cluster.Request(Settings), cluster.Hosts, hostRun, journal, health, settings, cluster.Events, TimeProvider.System)
@@ -137,7 +137,7 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="cluster">The topology as it is to be, or for a removal as it is, and its one member that changes.</param>
     /// <param name="change">Gives the cluster afterwards; null when it failed, which was told.</param>
     private protected Task ChangeAsync(
-        ClusterWork cluster, EtcdTopology wanted, EtcdMembershipStatus status, string finishCommand,
+        ClusterWork cluster, EtcdTopology desired, EtcdMembershipStatus status, string finishCommand,
         Func<ClusterMembership, Task<ClusterView?>> change, CancellationToken cancellationToken)
         => WorkAsync(cluster, finishCommand, async membership =>
     {
@@ -147,15 +147,15 @@ public abstract class MembershipCommand : PlanCommand
         }
 
         EtcdMember member = cluster.Members[0];
-        await membership.FollowAsync(wanted, cancellationToken);
-        cluster.FollowFile(wanted, member);
+        await membership.FollowAsync(desired, cancellationToken);
+        cluster.FollowFile(desired, member);
         await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
         if (cluster.Hosts.Guard is ClusterGuard { Request.MayFinishUpgrade: true })
         {
             await OperationRecord.EndAsync(cluster.Hosts, OperationKind.Upgrade, cancellationToken);
         }
 
-        wanted = await cluster.Backups().SyncAsync(wanted, wanted.Members, cancellationToken);
+        desired = await cluster.Backups().SyncAsync(desired, desired.Members, cancellationToken);
         if (status != EtcdMembershipStatus.Replaced)
         {
             cluster.Pipeline.WriteWarning(
@@ -172,7 +172,7 @@ public abstract class MembershipCommand : PlanCommand
 
         cluster.Pipeline.WriteObject(new EtcdMembershipChange
         {
-            Topology = wanted,
+            Topology = desired,
             Member = member,
             StagingPath = cluster.StagingPath,
             Status = status,

@@ -43,23 +43,23 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
     {
         EtcdMember member = OneOf(cluster);
         EtcdMember moved = TopologyRules.ValidateMember(member with { Address = Address });
-        EtcdQuorum now = await LookAsync(cluster, member, cancellationToken, moved);
+        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken, moved);
         EtcdQuorumMember found = Voter(cluster, now, member, moved);
-        EtcdTopology wanted = Validated(cluster, now, member, moved);
-        (string oldUrl, string newUrl) = (member.ClientUrl(cluster.Topology), moved.ClientUrl(wanted));
+        EtcdTopology desired = Validated(cluster, now, member, moved);
+        (string oldUrl, string newUrl) = (member.ClientUrl(cluster.Topology), moved.ClientUrl(desired));
         string servers = oldUrl == newUrl ? "" : $"; API servers that name {oldUrl} in --etcd-servers need {newUrl} there";
-        await using ClusterWork work = cluster.With(wanted, moved.Name);
-        string effect = $"Move it from {member.Address} to {moved.Address}, with one restart{servers}{CaKeyEffect(wanted, moved)}";
+        await using ClusterWork work = cluster.With(desired, moved.Name);
+        string effect = $"Move it from {member.Address} to {moved.Address}, with one restart{servers}{CaKeyEffect(desired, moved)}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
             string finish = $"Move-EtcdMember -Member {member} -Address {moved.Address}";
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Moved, finish, MoveAsync, cancellationToken);
+            await ChangeAsync(work, desired, EtcdMembershipStatus.Moved, finish, MoveAsync, cancellationToken);
         }
 
         async Task<ClusterView?> MoveAsync(ClusterMembership membership)
         {
             ClusterView? view;
-            if (oldUrl != newUrl && found.PeerUrls.Contains(moved.PeerUrl(wanted)))
+            if (oldUrl != newUrl && found.PeerUrls.Contains(moved.PeerUrl(desired)))
             {
                 view = await membership.RestartAsync(found.Id!, cancellationToken);
             }

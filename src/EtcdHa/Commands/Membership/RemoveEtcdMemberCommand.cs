@@ -62,20 +62,20 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
         }
 
         EtcdMember member = OneOf(cluster);
-        EtcdQuorum now = await LookAsync(cluster, member, cancellationToken);
+        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken);
         bool hasCaKey = cluster.Topology.HoldsCaKey(member);
-        EtcdTopology wanted = cluster.Topology with
+        EtcdTopology desired = cluster.Topology with
         {
             CaKeyHost = hasCaKey ? EtcdTopology.NoCaKeyHost : cluster.Topology.CaKeyHost,
             ClusterId = now.ClusterId,
             Members = [.. cluster.Topology.Members.Where(m => m.Name != member.Name)],
         };
-        if (wanted.Members.Count == 0)
+        if (desired.Members.Count == 0)
         {
             throw new EtcdClusterException("EtcdMemberIsLast", member.Name) { Subject = member };
         }
 
-        string stagedKey = new StagingFolder(cluster.StagingPath).AuthorityKeyPath;
+        string stagedKey = new StagingFolder(cluster.StagingPath).CaKeyPath;
         if (hasCaKey && !File.Exists(stagedKey))
         {
             throw new EtcdCertificateException("CaKeyOnlyOnMember", member.Name, stagedKey) { Subject = member };
@@ -83,7 +83,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
 
         string? id = Find(now, member)?.Id;
         string effect =
-            $"Remove it from the cluster for good: {wanted.Members.Count} members, quorum {(wanted.Members.Count / 2) + 1}; API "
+            $"Remove it from the cluster for good: {desired.Members.Count} members, quorum {(desired.Members.Count / 2) + 1}; API "
             + $"servers must no longer name {member.ClientUrl(cluster.Topology)} in --etcd-servers"
             + (hasCaKey ? "; no member has the CA key afterwards" : "");
         if (!await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
@@ -93,7 +93,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
 
         await using ClusterWork work = cluster.With(cluster.Topology with { ClusterId = now.ClusterId }, member.Name);
         string finish = $"Remove-EtcdMember -Member {member}";
-        await ChangeAsync(work, wanted, EtcdMembershipStatus.Left, finish, LeaveAsync, cancellationToken);
+        await ChangeAsync(work, desired, EtcdMembershipStatus.Left, finish, LeaveAsync, cancellationToken);
 
         async Task<ClusterView?> LeaveAsync(ClusterMembership membership)
         {
@@ -103,7 +103,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
             {
                 cluster.Pipeline.WriteWarning(
                     $"{member} had the CA key, so the topology now has caKeyHost: none. The key is in {stagedKey}: keep a backup. "
-                    + $"The removed host still has a copy under {wanted.CertificatesDirectory}*: delete that copy. To put the key on "
+                    + $"The removed host still has a copy under {desired.CertificatesDirectory}*: delete that copy. To put the key on "
                     + "another member, set caKeyHost and run Install-EtcdCluster.");
             }
 
@@ -132,12 +132,12 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
             return;
         }
 
-        await using ClusterHealth health = cluster.Health();
-        var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec) };
-        Governor governor = cluster.Governor(health, ThisRun, settings);
-        await governor.LockAsync([], cancellationToken);
-        ClusterView view = await governor.ChangeMembersAsync(
-            new MemberRemoved(id), new Disturbance(EtcdQuorumStep.Remove, []) { OtherId = id }, cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec) };
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        await quorumGuard.LockAsync([], cancellationToken);
+        ClusterView view = await quorumGuard.ChangeMembersAsync(
+            new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, []) { OtherId = id }, cancellationToken);
         await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
         if (other.Name != id)
         {

@@ -38,15 +38,15 @@ public sealed class RenameEtcdMemberCommand : MembershipCommand
     {
         EtcdMember member = OneOf(cluster);
         EtcdMember renamed = TopologyRules.ValidateMember(member with { Name = NewName });
-        EtcdQuorum now = await LookAsync(cluster, member, cancellationToken);
+        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken);
         EtcdQuorumMember found = Voter(cluster, now, member, renamed);
-        EtcdTopology wanted = Validated(cluster, now, member, renamed);
-        await using ClusterWork work = cluster.With(wanted, renamed.Name);
-        string effect = $"Call it {renamed} from now on, with new certificates and one restart{CaKeyEffect(wanted, renamed)}";
+        EtcdTopology desired = Validated(cluster, now, member, renamed);
+        await using ClusterWork work = cluster.With(desired, renamed.Name);
+        string effect = $"Call it {renamed} from now on, with new certificates and one restart{CaKeyEffect(desired, renamed)}";
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
             string finish = $"Rename-EtcdMember -Member {member} -NewName {renamed}";
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Renamed, finish, RenameAsync, cancellationToken);
+            await ChangeAsync(work, desired, EtcdMembershipStatus.Renamed, finish, RenameAsync, cancellationToken);
         }
 
         async Task<ClusterView?> RenameAsync(ClusterMembership membership)

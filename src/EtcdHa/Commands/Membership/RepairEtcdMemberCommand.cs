@@ -70,9 +70,9 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         EtcdMember member = OneOf(cluster);
         EtcdMember repaired = Repaired(member);
         bool isElsewhere = repaired.Address != member.Address;
-        EtcdQuorum now = await LookAsync(cluster, member, cancellationToken, repaired);
+        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken, repaired);
         EtcdTopology before = cluster.Topology with { ClusterId = now.ClusterId };
-        EtcdTopology wanted = repaired == member ? before : Validated(cluster, now, member, repaired);
+        EtcdTopology desired = repaired == member ? before : Validated(cluster, now, member, repaired);
         (EtcdQuorumMember? old, EtcdQuorumMember? there) = (Find(now, member), Find(now, repaired));
         if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.Name != there.Id)))
         {
@@ -86,36 +86,36 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         }
 
         EtcdQuorumMember? found = old ?? there;
-        await using ClusterWork work = cluster.With(wanted, member.Name);
+        await using ClusterWork work = cluster.With(desired, member.Name);
         await cluster.Guard!.CheckNewHostAsync(work.Hosts, repaired, cancellationToken);
         string finish = $"Repair-EtcdMember -Member {member}{(isElsewhere ? $" -Address {repaired.Address}" : "")}";
         string why = found is null ? "is no member of the cluster" : hasOtherData ? "its data is not the others'" : found.Reason;
         string where = isElsewhere ? $" at {repaired.Address} ({work.Hosts.NameOf(repaired)})" : "";
         string effect = $"Let it leave and join again{where} with the others' data; its own is moved aside ({why})"
-            + CaKeyEffect(wanted, repaired);
+            + CaKeyEffect(desired, repaired);
         if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
         {
-            await ChangeAsync(work, wanted, EtcdMembershipStatus.Replaced, finish, ReplaceAsync, cancellationToken);
+            await ChangeAsync(work, desired, EtcdMembershipStatus.Replaced, finish, ReplaceAsync, cancellationToken);
         }
 
         async Task<ClusterView?> ReplaceAsync(ClusterMembership membership)
         {
             // One that an earlier run has started has only to go on.
             bool isStarted = there is not null && ClusterView.Works(there) && !hasOtherData;
-            ClusterView? view = isStarted || await MakeWayAsync(membership)
+            ClusterView? view = isStarted || await RemoveOldMemberAsync(membership)
                 ? await membership.JoinAsync(TimeSpan.FromSeconds(CatchUpTimeoutSec), cancellationToken) : null;
-            if (view is not null && repaired.ClientUrl(wanted) != member.ClientUrl(before))
+            if (view is not null && repaired.ClientUrl(desired) != member.ClientUrl(before))
             {
                 cluster.Pipeline.WriteWarning(
-                    $"{member} serves clients at {repaired.ClientUrl(wanted)} now: tell the API servers (Update-EtcdExternalConfig).");
+                    $"{member} serves clients at {repaired.ClientUrl(desired)} now: tell the API servers (Update-EtcdExternalConfig).");
             }
 
             return view;
         }
 
-        async Task<bool> MakeWayAsync(ClusterMembership membership)
+        async Task<bool> RemoveOldMemberAsync(ClusterMembership membership)
         {
-            if (!await membership.IsHostFitAsync(cancellationToken))
+            if (!await membership.PassesPreflightAsync(cancellationToken))
             {
                 return false;
             }
@@ -131,7 +131,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
                 // Nobody leaves who could not get certificates for the new address.
                 using StagingLock held = StagingLock.Take(cluster.StagingPath);
                 StagedCertificates certificates =
-                    new StagingFolder(cluster.StagingPath).Certificates(wanted, repaired, DateTimeOffset.UtcNow);
+                    new StagingFolder(cluster.StagingPath).Certificates(desired, repaired, DateTimeOffset.UtcNow);
                 certificates.RequireSigner();
                 await using ClusterWork left = cluster.With(before, member.Name);
                 await WorkAsync(left, finish, LeaveOldHostAsync);
@@ -139,7 +139,8 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
             }
             else
             {
-                await LostMemberKeys.ReissueAsync(wanted, repaired, work.StagingPath, work.Hosts, DateTimeOffset.UtcNow, cancellationToken);
+                await LostMemberKeys.ReissueAsync(
+                    desired, repaired, work.StagingPath, work.Hosts, DateTimeOffset.UtcNow, cancellationToken);
                 await LeaveAsync(membership);
             }
 
@@ -181,7 +182,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
     private static async Task<bool> HasOtherDataAsync(ClusterWork cluster, EtcdMember member, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         return (await cluster.CompareDataAsync(health, cancellationToken))
             .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Differs);
     }

@@ -39,7 +39,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         var options = new RecoveryOptions(cluster.Topology, cluster.Hosts, health, TimeProvider.System);
         IReadOnlyList<EtcdRecoveryOption> found = await options.FindAsync(Snapshots(cluster, cancellationToken), cancellationToken);
         foreach (EtcdRecoveryOption option in found)

@@ -93,7 +93,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         EtcdTopology topology = cluster.Topology;
         if (ClusterName != topology.ToString())
         {
@@ -101,7 +101,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         }
 
         // API servers trust the CA that is there: another, made now, would leave them out.
-        new StagingFolder(cluster.StagingPath).Authority.Read(DateTimeOffset.UtcNow);
+        new StagingFolder(cluster.StagingPath).Ca.Read(DateTimeOffset.UtcNow);
         await using FileStream? file = _snapshotPath.Length > 0 ? File.OpenRead(_snapshotPath) : null;
         RestoreSource source = file is null ? OfSurvivor(topology) : RestoreSource.Of(file, topology, AllowUnproven, cancellationToken);
         if (!AllowUnproven)
@@ -109,7 +109,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
             StagedTopology.RefuseForeign(topology, cluster.StagingPath);
         }
 
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         HostRun hostRun = cluster.RunOf(ThisRun.On(topology));
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
@@ -117,7 +117,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         {
             ThrottleLimit = ThrottleLimit,
             HealthTimeout = time,
-            Governor = new GovernorSettings { Health = time },
+            QuorumGuard = new QuorumGuardSettings { Health = time },
         };
         PlanRequest request = cluster.Request(Settings) with
         {
@@ -129,10 +129,10 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
             request, source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
             TimeProvider.System)
         {
-            Staged = wanted => cluster.FollowFile(wanted, wanted.Members[0]),
+            Staged = desired => cluster.FollowFile(desired, desired.Members[0]),
             Verified = apiServers.RestartAsync,
         };
-        string effect = await restore.LookAsync(cancellationToken);
+        string effect = await restore.ObserveAsync(cancellationToken);
         await apiServers.InspectAsync(cancellationToken);
         if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect + apiServers.Effect))
         {

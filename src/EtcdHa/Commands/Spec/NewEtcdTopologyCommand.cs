@@ -318,7 +318,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             ExtraEnvs = ExtraEnv,
             ServerCertSans = ServerCertSan,
             PeerCertSans = PeerCertSan,
-            InitialClusterToken = isGenerated ? Core.Spec.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes) : InitialClusterToken,
+            InitialClusterToken = isGenerated ? Core.Spec.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes)
+                : InitialClusterToken,
             IsTokenGenerated = isGenerated,
             ControlPlane = ControlPlane,
             Ssh = Ssh with

@@ -50,7 +50,7 @@ public abstract class ClusterStatusCommand : SshCommand
 
     /// <summary>Asks all clusters.</summary>
     /// <param name="tell">Told of each as soon as it answered, or did not.</param>
-    private protected async Task AskAsync(
+    private protected async Task QueryAsync(
         IReadOnlyList<MemberWork> clusters, Action<EtcdClusterStatus> tell, IPipeline pipeline, CancellationToken cancellationToken)
     {
         List<EtcdBackup> backups = [];

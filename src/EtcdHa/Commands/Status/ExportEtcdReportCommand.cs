@@ -136,7 +136,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, run?.Plan.Settings ?? Settings);
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
         HealthProbe probe = cluster.Probe();
-        await using ClusterHealth health = cluster.Health();
+        await using EtcdClusterClient health = cluster.Client();
         var reporter = new ClusterReporter(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System)
         {
             ControlPlane = await cluster.CheckControlPlaneAsync(cancellationToken),

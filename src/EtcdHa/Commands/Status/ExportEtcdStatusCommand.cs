@@ -87,7 +87,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
                 return;
             }
 
-            WorkstationFile.WriteWhole(file, text + "\n");
+            WorkstationFile.WriteAtomically(file, text + "\n");
             if (PassThru)
             {
                 FilePaths.Write(this, file);

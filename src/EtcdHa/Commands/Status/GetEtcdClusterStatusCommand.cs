@@ -44,7 +44,7 @@ public sealed class GetEtcdClusterStatusCommand : ClusterStatusCommand
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         ConcurrentBag<string> notes = [];
-        await AskAsync(
+        await QueryAsync(
             members,
             status =>
             {

@@ -29,13 +29,13 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        var watch = new ClusterWatch(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
-        ClusterView view = await watch.LookAsync(cluster.Topology.Members, cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        var watch = new ClusterObserver(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
+        ClusterView view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {
             // A login may take longer than one look.
-            view = await watch.LookAsync(cluster.Topology.Members, cancellationToken);
+            view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 
         await cluster.WriteMembersAsync(view, Member is null ? null : cluster.Members, cancellationToken);

@@ -23,8 +23,8 @@ public sealed class GetEtcdQuorumCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        ClusterView view = await cluster.LookAsync(health, [], cancellationToken);
+        await using EtcdClusterClient health = cluster.Client();
+        ClusterView view = await cluster.ObserveAsync(health, [], cancellationToken);
         cluster.Pipeline.WriteObject(view.Quorum with { StagingPath = cluster.StagingPath });
     }
 }

@@ -27,7 +27,7 @@ public sealed class ShowEtcdClusterCommand : ClusterStatusCommand
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdClusterStatus> clusters = [];
-        await AskAsync(members, clusters.Add, pipeline, cancellationToken);
+        await QueryAsync(members, clusters.Add, pipeline, cancellationToken);
         foreach (string line in StatusReport.ForPerson(clusters))
         {
             pipeline.WriteObject(line);

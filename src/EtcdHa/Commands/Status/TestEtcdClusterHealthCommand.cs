@@ -200,7 +200,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows
             : [.. rows.GroupBy(row => row.Topology!, ReferenceEqualityComparer.Instance)
-                .SelectMany(cluster => FoundingIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];
+                .SelectMany(cluster => BootstrapIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];
 
     private void Report(EtcdEndpointHealth[] rows, bool isHealthy, IPipeline pipeline)
     {
@@ -265,6 +265,6 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);
-        return Client == EtcdClientIdentity.Healthcheck && _files == default && folder.Files.Exists(folder.AuthorityCertificatePath);
+        return Client == EtcdClientIdentity.Healthcheck && _files == default && folder.Files.Exists(folder.CaCertificatePath);
     }
 }

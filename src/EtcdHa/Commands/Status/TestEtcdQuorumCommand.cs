@@ -44,12 +44,12 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using ClusterHealth health = cluster.Health();
-        ClusterView view = await cluster.LookAsync(health, cluster.Members, cancellationToken);
-        Disturbance[] asked = Step == EtcdQuorumStep.Add ? [new(Step, [])]
-            : Member is null ? [.. cluster.Members.Select(m => new Disturbance(Step, m))]
+        await using EtcdClusterClient health = cluster.Client();
+        ClusterView view = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
+        Disruption[] asked = Step == EtcdQuorumStep.Add ? [new(Step, [])]
+            : Member is null ? [.. cluster.Members.Select(m => new Disruption(Step, m))]
             : [new(Step, cluster.Members)];
-        asked = await Task.WhenAll(asked.Select(d => DataComparison.WithOddOnesAsync(d, health, view, cancellationToken)));
+        asked = await Task.WhenAll(asked.Select(d => DataComparison.WithDivergentMembersAsync(d, health, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. asked.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);

@@ -39,7 +39,7 @@ internal static class SshParameters
     public static ISshConnector Connector(IPipeline pipeline, ISshConnector? hops)
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);
-        return new PatientSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
+        return new RetryingSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
     }
 
     /// <summary>The user of a credential, which a user name must not contradict.</summary>

@@ -25,14 +25,14 @@ public abstract class UninstallCommand : ClusterCommand
     private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         bool endsCluster = EndsCluster(cluster);
-        await using ClusterHealth health = cluster.Health();
-        var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(TimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        Governor governor = cluster.Governor(health, ThisRun, settings);
-        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, governor, cluster.ThrottleLimit, cluster.Events)
+        await using EtcdClusterClient health = cluster.Client();
+        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(TimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, quorumGuard, cluster.ThrottleLimit, cluster.Events)
         {
             WithoutData = cluster.Guard!.MembersWithoutData,
         };
-        IReadOnlyList<EtcdMember> seen = await removal.LookAsync(cluster.Members, cancellationToken);
+        IReadOnlyList<EtcdMember> seen = await removal.ObserveAsync(cluster.Members, cancellationToken);
 
         // A cluster that has members the topology does not know is not this topology's alone to end.
         endsCluster &= !removal.HasOthers;

@@ -31,7 +31,7 @@ public sealed class UninstallEtcdClusterCommand : UninstallCommand
     // cluster without its quorum.
     private protected override bool EndsCluster(ClusterWork cluster)
     {
-        cluster.RequireWhole(MyInvocation.MyCommand.Name);
+        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
         return true;
     }
 }

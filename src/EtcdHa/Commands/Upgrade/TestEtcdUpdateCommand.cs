@@ -57,11 +57,11 @@ public sealed class TestEtcdUpdateCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole("Test-EtcdUpdate");
-        EtcdTopology wanted = UpdateWay.Wanted(cluster.Topology, EtcdVersion, KubernetesVersion);
-        await using ClusterHealth health = cluster.Health();
-        ClusterView view = await cluster.LookAsync(health, cluster.Topology.Members, cancellationToken);
-        var update = new ClusterUpdate(view, wanted, cluster.StagingPath) { MayDowngrade = Downgrade };
+        cluster.RequireAllMembers("Test-EtcdUpdate");
+        EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
+        await using EtcdClusterClient health = cluster.Client();
+        ClusterView view = await cluster.ObserveAsync(health, cluster.Topology.Members, cancellationToken);
+        var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = Downgrade };
         IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, health, cancellationToken);
         _isOpen &= checks.All(c => c.Severity != EtcdCheckSeverity.Error);
         cluster.Pipeline.WriteObjects(Quiet ? [] : checks);

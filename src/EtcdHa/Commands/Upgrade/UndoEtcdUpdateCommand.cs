@@ -23,7 +23,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Undo, "EtcdUpdate", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdRun))]
-public sealed class UndoEtcdUpdateCommand : UpdateCommand
+public sealed class UndoEtcdUpdateCommand : UpgradeCommand
 {
     private protected override string Activity => "Going back to the old etcd";
 
@@ -31,15 +31,15 @@ public sealed class UndoEtcdUpdateCommand : UpdateCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole("Undo-EtcdUpdate");
-        await using ClusterHealth health = cluster.Health();
+        cluster.RequireAllMembers("Undo-EtcdUpdate");
+        await using EtcdClusterClient health = cluster.Client();
 
         // Whether there is a way back, only the hosts of all members tell.
         await Task.WhenAll(cluster.Topology.Members.Select(m => cluster.Hosts.OpenAsync(m, cancellationToken)));
-        ClusterView view = await LookAsync(cluster, health, cancellationToken);
-        if (ClusterUpdate.Before(view, new StagingFolder(cluster.StagingPath).IsDowngrading) is not { } before)
+        ClusterView view = await ObserveAsync(cluster, health, cancellationToken);
+        if (ClusterUpgrade.Before(view, new StagingFolder(cluster.StagingPath).IsDowngrading) is not { } before)
         {
-            string versions = ClusterUpdate.Versions(view);
+            string versions = ClusterUpgrade.Versions(view);
             throw new EtcdClusterException("EtcdUpdateWindowClosed", cluster.Topology, versions) { Subject = view.Quorum };
         }
 

@@ -46,7 +46,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfKubernetes)]
 [OutputType(typeof(EtcdRun))]
-public sealed class UpdateEtcdClusterCommand : UpdateCommand
+public sealed class UpdateEtcdClusterCommand : UpgradeCommand
 {
     private const string OfKubernetes = "KubernetesVersion";
     private const string OfEtcd = "EtcdVersion";
@@ -76,10 +76,10 @@ public sealed class UpdateEtcdClusterCommand : UpdateCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireWhole("Update-EtcdCluster");
-        await using ClusterHealth health = cluster.Health();
-        EtcdTopology wanted = UpdateWay.Wanted(cluster.Topology, EtcdVersion, KubernetesVersion);
-        ClusterView view = await LookAsync(cluster, health, cancellationToken);
-        await UpdateAsync(cluster, health, view, wanted, HoldLast, Downgrade, cancellationToken);
+        cluster.RequireAllMembers("Update-EtcdCluster");
+        await using EtcdClusterClient health = cluster.Client();
+        EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
+        ClusterView view = await ObserveAsync(cluster, health, cancellationToken);
+        await UpdateAsync(cluster, health, view, desired, HoldLast, Downgrade, cancellationToken);
     }
 }

@@ -83,8 +83,8 @@ public sealed class MemberChangeTests : IAsyncDisposable
     public async Task A_list_that_no_cluster_can_have_is_not_believed(int count)
     {
         EtcdClusterMember[] lie = [.. Enumerable.Range(0, count).Select(i => new EtcdClusterMember($"{i:x}", "", [], [], IsLearner: false))];
-        ClusterView view = await new ClusterWatch(Topology, new FakeHealth { Members = [.. lie] }, _hosts, TimeProvider.System)
-            .LookAsync([], TestContext.Current.CancellationToken);
+        ClusterView view = await new ClusterObserver(Topology, new FakeHealth { Members = [.. lie] }, _hosts, TimeProvider.System)
+            .ObserveAsync([], TestContext.Current.CancellationToken);
 
         Assert.Equal((false, 3), (view.Quorum.IsListKnown, view.Quorum.Voters));
     }
@@ -92,10 +92,10 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Fact]
     public async Task What_must_not_be_any_more_is_not_sent()
     {
-        var governor = new Governor(Topology, _hosts, new FakeHealth { Members = _members }, new GovernorSettings { Steady = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(Topology, _hosts, new FakeHealth { Members = _members }, new QuorumGuardSettings { Steady = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
 
-        EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => governor.ChangeMembersAsync(
-            new MemberRemoved("2"), new Disturbance(EtcdQuorumStep.Remove, []), TestContext.Current.CancellationToken,
+        EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => quorumGuard.ChangeMembersAsync(
+            new MemberRemoved("2"), new Disruption(EtcdQuorumStep.Remove, []), TestContext.Current.CancellationToken,
             view => view.Find(Topology.Members[2]) is { Service: EtcdMemberService.Serving } ? new("EtcdMemberServes", "infra2") : null));
 
         Assert.Equal("EtcdMemberServes", refused.ErrorId);
@@ -122,9 +122,9 @@ public sealed class MemberChangeTests : IAsyncDisposable
                 }
             },
         };
-        var settings = new GovernorSettings { Health = TimeSpan.FromMilliseconds(300), Steady = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(1) };
-        var governor = new Governor(Topology, _hosts, health, settings, OperationLog.Silent, TimeProvider.System);
-        return governor.ChangeMembersAsync(change, new Disturbance(step, []), TestContext.Current.CancellationToken);
+        var settings = new QuorumGuardSettings { Health = TimeSpan.FromMilliseconds(300), Steady = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(1) };
+        var quorumGuard = new QuorumGuard(Topology, _hosts, health, settings, OperationLog.Silent, TimeProvider.System);
+        return quorumGuard.ChangeMembersAsync(change, new Disruption(step, []), TestContext.Current.CancellationToken);
     }
 
     private void MakeAndLose(MemberChange change)
@@ -181,7 +181,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         // The second question is a linearizable read after the hashes, by which a member gets the revisions that it lacked.
         FakeHealth health = null!;
         health = new() { Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { Newest = 12 } : hash(m, revision) };
-        ClusterView view = await new ClusterWatch(Topology, health, _hosts, TimeProvider.System).LookAsync([], TestContext.Current.CancellationToken);
+        ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
         return (await DataComparison.CompareAsync(health, view, TestContext.Current.CancellationToken)).Select(row => row.State);
     }
 }

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 [Integration]
 public sealed class MemberStartTests
 {
-    private static readonly GovernorSettings Settings = new() { Steady = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(50) };
+    private static readonly QuorumGuardSettings Settings = new() { Steady = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(50) };
 
     private readonly List<string> _warnings = [];
 
@@ -25,16 +25,16 @@ public sealed class MemberStartTests
     {
         await using TestCluster cluster = await InstalledAsync();
         var health = new FakeHealth { Leader = "infra1", Hash = (member, _) => new(member.Name == "infra0" ? hash : 1, 0, 1) };
-        Governor governor = Governor(cluster, health, Settings);
+        QuorumGuard quorumGuard = Guard(cluster, health, Settings);
         HostSession session = await cluster.Hosts.OpenAsync(cluster.Member, Token);
         string manifest = cluster.Host.Read(MemberSteps.ManifestPath);
 
-        await MemberStop.StopAsync(governor, session, cluster.Topology, cluster.Member, Token);
+        await MemberStop.StopAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token);
 
         Assert.Empty(Directory.GetFiles(cluster.Host[EtcdTopology.DefaultManifestDirectory]));
-        Assert.Equal("EtcdMemberStopped", await ErrorOfAsync(MemberRestart.RunAsync(governor, session, cluster.Topology, cluster.Member, Token)));
+        Assert.Equal("EtcdMemberStopped", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
 
-        Task start = MemberStop.StartAsync(governor, session, cluster.Member, Token);
+        Task start = MemberStop.StartAsync(quorumGuard, session, cluster.Member, Token);
         await HangGuard.UntilAsync(() => start.IsCompleted || File.Exists(cluster.Host[MemberSteps.ManifestPath]));
         cluster.StartEtcd("infra0");
 
@@ -47,10 +47,10 @@ public sealed class MemberStartTests
     {
         await using TestCluster cluster = await InstalledAsync();
         var health = new FakeHealth { IsHealthy = (_, _) => false };
-        Governor governor = Governor(cluster, health, Settings with { Health = TimeSpan.FromMilliseconds(1) });
+        QuorumGuard quorumGuard = Guard(cluster, health, Settings with { Health = TimeSpan.FromMilliseconds(1) });
         HostSession session = await cluster.Hosts.OpenAsync(cluster.Member, Token);
 
-        Assert.Equal("EtcdNotBack", await ErrorOfAsync(MemberRestart.RunAsync(governor, session, cluster.Topology, cluster.Member, Token)));
+        Assert.Equal("EtcdNotBack", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
     }
 
     [Theory]
@@ -61,11 +61,11 @@ public sealed class MemberStartTests
         await using TestCluster cluster = await InstalledAsync();
         cluster.StartEtcd("infra0");
         var health = new FakeHealth { Leader = "infra1", IsHealthy = (_, member) => member.Name != "infra2" };
-        Governor governor = Governor(cluster, health, Settings with { Health = TimeSpan.Zero, MayLoseQuorum = isAllowed });
-        HostEtcd before = await governor.SeeAsync(cluster.Member, Token);
+        QuorumGuard quorumGuard = Guard(cluster, health, Settings with { Health = TimeSpan.Zero, MayLoseQuorum = isAllowed });
+        HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
         FileStep manifest = MemberSteps.Manifest(before.Manifest!);
 
-        Task restart = governor.EnterAsync(new(cluster.Member, before, new(manifest, manifest.Path, null, EtcdChange.Restarted, "")), Token);
+        Task restart = quorumGuard.BeginDisruptionAsync(new(cluster.Member, before, new(manifest, manifest.Path, null, EtcdChange.Restarted, "")), Token);
 
         Assert.Equal(expected, await ErrorOfAsync(restart));
         Assert.Equal(warnings, _warnings.Count(warning => warning.Contains("-AllowQuorumLoss", StringComparison.Ordinal)));
@@ -85,6 +85,6 @@ public sealed class MemberStartTests
         return cluster;
     }
 
-    private Governor Governor(TestCluster cluster, FakeHealth health, GovernorSettings settings)
+    private QuorumGuard Guard(TestCluster cluster, FakeHealth health, QuorumGuardSettings settings)
         => new(cluster.Topology, cluster.Hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), TimeProvider.System);
 }

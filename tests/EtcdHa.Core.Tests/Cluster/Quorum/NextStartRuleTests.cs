@@ -68,7 +68,7 @@ public sealed class NextStartRuleTests
     [Fact]
     public void F01_All_path_flags_are_host_paths()
     {
-        FoundPod pod = FoundPod.Read(Pod(Command + ", --wal-dir=/data/log, --cert-file=/config/../config/a.crt, --key-file=/database/a.key]"))!;
+        ObservedPod pod = ObservedPod.Read(Pod(Command + ", --wal-dir=/data/log, --cert-file=/config/../config/a.crt, --key-file=/database/a.key]"))!;
         Assert.Equal(["/var/lib/etcd", "/var/lib/etcd/log", "/etc/etcd/a.crt", "/database/a.key"], pod.Flags.Select(f => f.Value));
     }
 
@@ -118,7 +118,7 @@ public sealed class NextStartRuleTests
     private static async Task<(string?, string?)> JudgeAsync(TestHost host)
     {
         EtcdMember member = Topology.Members[0];
-        HostEtcd found = await host.Session.AskAsync(HostEtcd.Query(Topology, member), TestContext.Current.CancellationToken);
+        HostEtcd found = await host.Session.QueryAsync(HostEtcd.Query(Topology, member), TestContext.Current.CancellationToken);
         return (NextStartRule.Refusal("h", Topology, member, found)?.ErrorId, NextStartRule.WithNewManifest("h", Topology, member, found)?.ErrorId);
     }
 }

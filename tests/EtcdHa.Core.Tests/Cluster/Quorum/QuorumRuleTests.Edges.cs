@@ -112,7 +112,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = View(members) with { IsCorrupt = true };
 
-        Assert.Equal(expected, QuorumRule.Decide(new(step, [.. view.Quorum.Topology.Members.Take(touched)]) { OddOnes = [differs] }, view).Reason);
+        Assert.Equal(expected, QuorumRule.Decide(new(step, [.. view.Quorum.Topology.Members.Take(touched)]) { DivergentMembers = [differs] }, view).Reason);
     }
 
     [Theory]
@@ -121,7 +121,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("SSNS", "9", 3)]
     public void A_member_that_is_not_in_the_topology_is_found_by_its_ID(string members, string id, int staying)
     {
-        var removal = new Disturbance(Remove, []) { OtherId = id };
+        var removal = new Disruption(Remove, []) { OtherId = id };
 
         Assert.Equal((staying, id), (QuorumRule.Decide(removal, View(members, inTopology: 2)).Staying, removal.Names));
     }
@@ -147,13 +147,13 @@ public sealed partial class QuorumRuleTests
         ClusterView view = Change(View("NSS"), (m, i) => m with { IsLeader = i == 2, Health = Health() with { Version = versions[i], Alarms = ["NOSPACE"] } });
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;
 
-        Assert.Same(members[2], view.Speaker);
-        Assert.Equal("infra1", View("NSS").Speaker?.Name);
+        Assert.Same(members[2], view.Endpoint);
+        Assert.Equal("infra1", View("NSS").Endpoint?.Name);
         Assert.Equal(["NOSPACE"], view.Alarms);
         Assert.Equal(5, view.DataMinor);
         Assert.Equal(7, Change(view, (m, i) => m with { Health = m.Health! with { StorageVersion = versions[i] } }).DataMinor);
         Assert.Equal([false, true, true], view.Quorum.Members.Select(ClusterView.Works));
-        Assert.Equal([true, false, true], View("NNN").Mended([members[0], members[2]]).Quorum.Members.Select(ClusterView.Works));
+        Assert.Equal([true, false, true], View("NNN").WithHealthy([members[0], members[2]]).Quorum.Members.Select(ClusterView.Works));
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = Change(View("SSN"), (m, i) => i == 2 ? m with { Id = null } : m);
 
-        Assert.Equal(["infra0"], new Disturbance(Restart, view.Quorum.Topology.Members[0]).In(view).Select(m => m.Name));
+        Assert.Equal(["infra0"], new Disruption(Restart, view.Quorum.Topology.Members[0]).In(view).Select(m => m.Name));
     }
 
     [Fact]

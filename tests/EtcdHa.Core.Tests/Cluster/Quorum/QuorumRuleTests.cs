@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 /// <summary>The arithmetic, in a table: whoever wants to disturb has to prove that enough others serve.</summary>
 public sealed partial class QuorumRuleTests
 {
-    private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataDirectoryJudgement(EtcdDataOwner.ThisMember, ""));
+    private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataOwnership(EtcdDataOwner.ThisMember, ""));
 
     // S serves, N does not, ? could not be asked; the step is about the first ones.
     public static TheoryData<string, EtcdQuorumStep, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
@@ -68,7 +68,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = View(members);
 
-        EtcdQuorumDecision decision = QuorumRule.Decide(new Disturbance(step, [.. view.Quorum.Topology.Members.Take(touched)]), view);
+        EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(step, [.. view.Quorum.Topology.Members.Take(touched)]), view);
 
         Assert.Equal((verdict, reason, staying, quorum), (decision.Verdict, decision.Reason, decision.Staying, decision.Quorum));
         Assert.NotEmpty(decision.Text);
@@ -266,7 +266,7 @@ public sealed partial class QuorumRuleTests
 
     private static (EtcdQuorumVerdict, EtcdQuorumReason) Verdict(ClusterView view) => (Decide(view, Restart).Verdict, Decide(view, Restart).Reason);
 
-    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumStep step) => QuorumRule.Decide(new Disturbance(step, view.Quorum.Topology.Members[0]), view);
+    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumStep step) => QuorumRule.Decide(new Disruption(step, view.Quorum.Topology.Members[0]), view);
 
     private static ClusterView View(string members, int? inTopology = null)
     {

@@ -246,7 +246,7 @@ public sealed partial class SafetyRulesTests
         ClusterFacts facts = Healthy();
 
         AssertRefuses(
-            FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Authority = OtherCa() } }, Stale,
+            FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Ca = OtherCa() } }, Stale,
             AllBut(Auxiliary, ReplaceFiles, ConfigureKubelet, UninstallCluster));
         AssertAllows(FreshnessRule.OfContent, With(facts, WithCa(Host(Three, 0), OtherCa())));
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = new("/staging") });
@@ -259,7 +259,7 @@ public sealed partial class SafetyRulesTests
         DateTimeOffset later = Make.Now.AddHours(1);
         InspectedHost host = Host(Three, 0), renewed = WithLeaf(host, later);
         InspectedHost withSan = WithCertificate(host, Peer, Leaf(host.Member with { PeerCertSans = ["etcd.example.com"] }, later));
-        using IssuingAuthority issuer = Make.Issuer(Ca);
+        using IssuingCa issuer = Make.Issuer(Ca);
         PemWithKey otherKey = CertificateFactory.CreateLeaf(Make.Profile(Peer), issuer, EtcdKeyAlgorithm.EcdsaP384, later, Make.Year);
 
         AssertRefuses(FreshnessRule.OfContent, With(Healthy(), renewed), Stale, copying);
@@ -479,7 +479,7 @@ public sealed partial class SafetyRulesTests
 
     private static PlacedCertificate OtherCa() => new(Make.Authority().Pem, Make.Now);
 
-    private static InspectedHost WithCa(InspectedHost host, PlacedCertificate ca) => WithCertificate(host, KubeadmCertificates.AuthorityName, ca);
+    private static InspectedHost WithCa(InspectedHost host, PlacedCertificate ca) => WithCertificate(host, KubeadmCertificates.CaName, ca);
 
     private static InspectedHost WithCertificate(InspectedHost host, string name, PlacedCertificate certificate)
         => host with { Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [name] = certificate } };

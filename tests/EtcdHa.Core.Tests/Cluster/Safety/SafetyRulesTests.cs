@@ -78,7 +78,7 @@ public sealed partial class SafetyRulesTests
         Assert.Null(Refusal(facts, RepairMember, 2));
         Assert.Null(Refusal(facts, Stop, 2));
         Assert.Equal("HostIdentityMismatch", Refusal(facts, Operate, 2));
-        Assert.Equal("HostIdentityMismatch", Refusal(facts with { Staged = new("/staging") { Authority = CaFile } }, Operate, 2));
+        Assert.Equal("HostIdentityMismatch", Refusal(facts with { Staged = new("/staging") { Ca = CaFile } }, Operate, 2));
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed partial class SafetyRulesTests
 
     private static ClusterFacts Facts(EtcdTopology topology, params InspectedHost[] hosts) => new(
         topology,
-        new("/staging") { Topology = topology, Authority = CaFile, Leaves = Staged },
+        new("/staging") { Topology = topology, Ca = CaFile, Leaves = Staged },
         hosts.Length > 0 ? hosts : [.. topology.Members.Select((_, i) => Host(topology, i))],
         Make.Now.AddDays(1));
 
@@ -212,7 +212,7 @@ public sealed partial class SafetyRulesTests
             },
             Certificates = new Dictionary<string, PlacedCertificate>
             {
-                [KubeadmCertificates.AuthorityName] = CaFile,
+                [KubeadmCertificates.CaName] = CaFile,
                 [Peer] = Staged[(member.Name, Peer)],
             },
         };

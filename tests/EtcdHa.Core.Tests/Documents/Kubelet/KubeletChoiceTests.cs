@@ -4,11 +4,11 @@ namespace EtcdHa.Core.Tests.Documents.Kubelet;
 
 public sealed class KubeletChoiceTests
 {
-    private static readonly FoundRuntime Containerd = new(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(1, 7, 2));
-    private static readonly FoundRuntime DisabledContainerd = Containerd with { ServesCri = false };
-    private static readonly FoundRuntime CriO = new(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs");
-    private static readonly FoundRuntime Docker = new(EtcdContainerRuntime.Docker, "/var/run/docker.sock", "cgroupfs");
-    private static readonly FoundRuntime CriDockerd = new(EtcdContainerRuntime.CriDockerd, "/var/run/cri-dockerd.sock", "systemd");
+    private static readonly ObservedRuntime Containerd = new(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(1, 7, 2));
+    private static readonly ObservedRuntime DisabledContainerd = Containerd with { ServesCri = false };
+    private static readonly ObservedRuntime CriO = new(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs");
+    private static readonly ObservedRuntime Docker = new(EtcdContainerRuntime.Docker, "/var/run/docker.sock", "cgroupfs");
+    private static readonly ObservedRuntime CriDockerd = new(EtcdContainerRuntime.CriDockerd, "/var/run/cri-dockerd.sock", "systemd");
 
     [Fact]
     public void A_page_with_a_flag_the_kubelet_removed_is_refused_with_flag_release_and_remedy()
@@ -105,7 +105,7 @@ public sealed class KubeletChoiceTests
     [Fact]
     public void A_kubelet_of_1_34_takes_the_driver_from_containerd_2()
     {
-        FoundRuntime two = Containerd with { Version = new Version(2, 0, 0) };
+        ObservedRuntime two = Containerd with { Version = new Version(2, 0, 0) };
         var options = new KubeletOptions(CgroupDriver: "cgroupfs");
         Assert.Contains("takes its cgroup driver, systemd, from", Assert.Single(Decide(options, "v1.34.0", two).Warnings), StringComparison.Ordinal);
         Assert.Equal("CgroupDriverMismatch", Refused(options, "v1.33.9", two).ErrorId);
@@ -147,9 +147,9 @@ public sealed class KubeletChoiceTests
         Assert.Contains("v1.22.17", Assert.Single(settings.Warnings), StringComparison.Ordinal);
     }
 
-    private static KubeletSettings Decide(KubeletOptions options, string version, params FoundRuntime[] found)
+    private static KubeletSettings Decide(KubeletOptions options, string version, params ObservedRuntime[] found)
         => KubeletChoice.Decide("infra0", options, version, "v1.36.3", found);
 
-    private static EtcdHostException Refused(KubeletOptions options, string version, params FoundRuntime[] found)
+    private static EtcdHostException Refused(KubeletOptions options, string version, params ObservedRuntime[] found)
         => Assert.Throws<EtcdHostException>(() => Decide(options, version, found));
 }

@@ -9,7 +9,7 @@ public sealed class KubeletFilesTests
     [Fact]
     public void The_drop_in_with_the_pages_path_is_the_pages()
     {
-        var options = new KubeletOptions(ConfigPath: KubeletOptions.PageConfigPath);
+        var options = new KubeletOptions(ConfigPath: KubeletOptions.GuideConfigPath);
 
         Assert.Equal(
             "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf\nRestart=always\n",

@@ -49,7 +49,7 @@ public sealed class RuntimeFactsTests
     [InlineData("2.1.9", V2Plugin + "systemd_cgroup = true", true, "cgroupfs")]
     public void B36_The_flag_of_the_whole_plugin_keeps_it_from_loading_since_containerd_1_3(string? version, string config, bool serves, string driver)
     {
-        FoundRuntime runtime = Containerd(config, version);
+        ObservedRuntime runtime = Containerd(config, version);
         Assert.Equal((serves, !serves, driver), (runtime.ServesCri, runtime.HasRefusedFlag, runtime.CgroupDriver));
     }
 
@@ -76,7 +76,7 @@ public sealed class RuntimeFactsTests
     [Fact]
     public void Every_runtime_is_read_with_socket_driver_and_version()
     {
-        IReadOnlyList<FoundRuntime> found = RuntimeFacts.Read($$"""
+        IReadOnlyList<ObservedRuntime> found = RuntimeFacts.Read($$"""
             user|root|root|/root
             socket|containerd|/run/containerd/containerd.sock
             containerd-version|containerd github.com/containerd/containerd/v2 v2.0.5 fb4c30d4ede3531652d86197bf3fc9515e5276d9
@@ -95,10 +95,10 @@ public sealed class RuntimeFactsTests
 
         Assert.Equal(
             [
-                new FoundRuntime(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(2, 0, 5)),
-                new FoundRuntime(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs") { SandboxImage = "r.example/pause:1" },
-                new FoundRuntime(EtcdContainerRuntime.Docker, "/var/run/docker.sock", "cgroupfs"),
-                new FoundRuntime(EtcdContainerRuntime.CriDockerd, "/run/cri-dockerd.sock", "cgroupfs"),
+                new ObservedRuntime(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(2, 0, 5)),
+                new ObservedRuntime(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs") { SandboxImage = "r.example/pause:1" },
+                new ObservedRuntime(EtcdContainerRuntime.Docker, "/var/run/docker.sock", "cgroupfs"),
+                new ObservedRuntime(EtcdContainerRuntime.CriDockerd, "/run/cri-dockerd.sock", "cgroupfs"),
             ],
             found);
     }
@@ -139,6 +139,6 @@ public sealed class RuntimeFactsTests
     public void The_minor_version_of_a_kubelet_is_read_from_what_distributions_write(string text, string? release)
         => Assert.Equal(release, KubeletRelease.Read(text)?.ToString());
 
-    private static FoundRuntime Containerd(string config, string? version = null) => Assert.Single(RuntimeFacts.Read(
+    private static ObservedRuntime Containerd(string config, string? version = null) => Assert.Single(RuntimeFacts.Read(
         $"socket|containerd|/s\ncontainerd-version|v{version}\ncontainerd-config|{config.Replace("\n", "\ncontainerd-config|", StringComparison.Ordinal)}"));
 }

@@ -145,8 +145,8 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_right_CA_has_no_finding_with_and_without_its_key()
     {
-        Assert.Empty(CertificateChecks.CheckAuthority(_authority.Pem, Make.Key(_authority), Make.Now));
-        Assert.Empty(CertificateChecks.CheckAuthority(_authority.Pem, null, Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(_authority.Pem, Make.Key(_authority), Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(_authority.Pem, null, Make.Now));
     }
 
     [Fact]
@@ -179,8 +179,8 @@ public sealed class CertificateChecksTests : IDisposable
 
         Assert.Equal("CertificateNotCA", ErrorOf(With(new X509EnhancedKeyUsageExtension(server, false)), null, Make.Now));
         Assert.Equal("CertificateNotCA", ErrorOf(With(new X509Extension("1.2.3.4", [5, 0], critical: true)), null, Make.Now));
-        Assert.Empty(CertificateChecks.CheckAuthority(With(new X509EnhancedKeyUsageExtension(both, false)), null, Make.Now));
-        Assert.Empty(CertificateChecks.CheckAuthority(With(new X509Extension("1.2.3.4", [5, 0], critical: false)), null, Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(With(new X509EnhancedKeyUsageExtension(both, false)), null, Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(With(new X509Extension("1.2.3.4", [5, 0], critical: false)), null, Make.Now));
     }
 
     [Fact]
@@ -188,8 +188,8 @@ public sealed class CertificateChecksTests : IDisposable
     {
         EtcdCertificate ca = CertificateDocument.TryRead(_authority.Pem, out _)!.Describe("etcd/ca", "/staging/pki/etcd/ca.crt", null, EtcdChange.Unchanged);
 
-        Assert.Empty(CertificateChecks.AuthorityWarnings(ca, Make.Year, Make.Now));
-        Assert.Contains("2036-11-20", Assert.Single(CertificateChecks.AuthorityWarnings(ca, Make.Year, Make.Now.AddYears(9).AddDays(300))), StringComparison.Ordinal);
+        Assert.Empty(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now));
+        Assert.Contains("2036-11-20", Assert.Single(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now.AddYears(9).AddDays(300))), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -226,7 +226,7 @@ public sealed class CertificateChecksTests : IDisposable
 
     private static string? Problem(string pem) => CertificateKey.FromPem(Encoding.ASCII.GetBytes(pem)).Problem;
 
-    private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now) => Assert.Single(CertificateChecks.CheckAuthority(pem, key, now)).ErrorId;
+    private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now) => Assert.Single(CertificateChecks.CheckCa(pem, key, now)).ErrorId;
 
     private IReadOnlyList<string> Check(string pem, CertificateKey? key, DateTimeOffset? now = null)
         => CertificateChecks.CheckLeaf(pem, key, _authority.Pem, _server, EtcdKeyAlgorithm.EcdsaP256, now ?? Make.Now);

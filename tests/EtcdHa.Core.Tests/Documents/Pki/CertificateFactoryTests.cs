@@ -32,7 +32,7 @@ public class CertificateFactoryTests
     public void Our_key_identifier_is_made_by_the_rule_asked_for_and_repeated_in_the_leaf(string rule)
     {
         SubjectKeyIdentifierHash hash = Enum.Parse<SubjectKeyIdentifierHash>(rule);
-        using PemWithKey authority = CertificateFactory.CreateAuthority(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
+        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
         using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ServerName));
         using X509Certificate2 ca = X509CertificateLoader.LoadCertificate(Pem.Certificates(authority.Pem).Single());
         using X509Certificate2 server = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
@@ -55,7 +55,7 @@ public class CertificateFactoryTests
     [Fact]
     public void Times_from_2050_on_are_GeneralizedTime()
     {
-        using PemWithKey authority = CertificateFactory.CreateAuthority(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromDays(365 * 30));
+        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromDays(365 * 30));
         AsnReader validity = Content(authority.Pem);
 
         Assert.Equal(Asn1Tag.UtcTime, validity.PeekTag());
@@ -73,13 +73,13 @@ public class CertificateFactoryTests
     [InlineData(EtcdKeyAlgorithm.Rsa3072)]
     public void Every_algorithm_of_kubeadm_makes_a_chain_that_checks(EtcdKeyAlgorithm algorithm)
     {
-        using PemWithKey authority = CertificateFactory.CreateAuthority(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
-        using IssuingAuthority issuer = Make.Issuer(authority);
+        using PemWithKey authority = CertificateFactory.CreateCa(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
+        using IssuingCa issuer = Make.Issuer(authority);
         CertificateProfile profile = Make.Profile(KubeadmCertificates.PeerName);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, algorithm == EtcdKeyAlgorithm.EcdsaP384 ? algorithm : EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year);
 
         Assert.Equal(algorithm, CertificateDocument.TryRead(authority.Pem, out _)!.KeyAlgorithm);
-        Assert.Empty(CertificateChecks.CheckAuthority(authority.Pem, Make.Key(authority), Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(authority.Pem, Make.Key(authority), Make.Now));
         Assert.Empty(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), authority.Pem, profile, null, Make.Now));
     }
 
@@ -131,7 +131,7 @@ public class CertificateFactoryTests
     [InlineData(-1)]
     public void A_validity_that_is_never_true_is_made_as_kubeadm_makes_it(int hours)
     {
-        using PemWithKey authority = CertificateFactory.CreateAuthority(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromHours(hours));
+        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromHours(hours));
         using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ServerName), validity: TimeSpan.FromHours(hours));
 
         Assert.All([authority, leaf], made => Assert.Equal(

@@ -23,11 +23,11 @@ public class GoldenCertificateTests
     {
         EtcdTopology topology = golden.CertificateTopology();
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
-        using PemWithKey authority = CertificateFactory.CreateAuthority(
+        using PemWithKey authority = CertificateFactory.CreateCa(
             topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
-        using IssuingAuthority issuer = Make.Issuer(authority);
-        string theirAuthority = golden.Certificate(KubeadmCertificates.AuthorityName);
-        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.AuthorityName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(authority.Pem))];
+        using IssuingCa issuer = Make.Issuer(authority);
+        string theirAuthority = golden.Certificate(KubeadmCertificates.CaName);
+        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.CaName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(authority.Pem))];
         using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
@@ -48,7 +48,7 @@ public class GoldenCertificateTests
     {
         var golden = new GoldenCase(name);
         EtcdTopology known = golden.CertificateTopology();
-        using X509Certificate2 authority = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(KubeadmCertificates.AuthorityName)).Single());
+        using X509Certificate2 authority = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(KubeadmCertificates.CaName)).Single());
         byte[]? theirs = authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().SingleOrDefault()?.SubjectKeyIdentifierBytes.ToArray();
 
         Assert.Equal(IdentifierByNet(authority, KubeadmCertificateRules.Of(known).SubjectKeyIdentifier), theirs);
@@ -62,7 +62,7 @@ public class GoldenCertificateTests
         EtcdTopology known = golden.CertificateTopology();
         Assert.All([known, known with { KubernetesVersion = "v1.13.12" }, known with { KubernetesVersion = KubernetesReleases.NewestVersion }], topology =>
         {
-            string authority = golden.Certificate(KubeadmCertificates.AuthorityName);
+            string authority = golden.Certificate(KubeadmCertificates.CaName);
             foreach (CertificateProfile profile in KubeadmCertificates.LeavesOf(topology, topology.Members[0]))
             {
                 using X509Certificate2 leaf = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(profile.Name)).Single());
@@ -74,7 +74,7 @@ public class GoldenCertificateTests
                 IReadOnlyList<string> findings = CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, authority, profile, topology.KeyAlgorithm, now);
                 Assert.Equal(expires, findings.Count == 1 && findings[0].StartsWith("expired", StringComparison.Ordinal));
                 Assert.True(expires || findings.Count == 0, string.Join('\n', findings));
-                Assert.Equal(expires, CertificateChecks.CheckAuthority(authority, null, now).Any());
+                Assert.Equal(expires, CertificateChecks.CheckCa(authority, null, now).Any());
             }
         });
     }

@@ -16,7 +16,7 @@ public class KubeadmCertificateRulesTests
     [Theory]
     [InlineData("1.21.14", false)]
     [InlineData("1.22.0", true)]
-    public void The_CA_names_itself_since_1_22(string version, bool expected) => Assert.Equal(expected, Of(version).AuthorityNamesItself);
+    public void The_CA_names_itself_since_1_22(string version, bool expected) => Assert.Equal(expected, Of(version).CaNamesItself);
 
     [Theory]
     [InlineData("1.24.17", false, 0)]
@@ -31,7 +31,7 @@ public class KubeadmCertificateRulesTests
     [InlineData("1.27.5", true, 5)]
     [InlineData("1.28.0", true, 5)]
     public void The_CAs_serial_and_start_changed_with_1_28_and_in_patches_before(string version, bool random, int minutes)
-        => Assert.Equal((random, TimeSpan.FromMinutes(minutes)), (Of(version).AuthoritySerialIsRandom, Of(version).AuthorityBackdating));
+        => Assert.Equal((random, TimeSpan.FromMinutes(minutes)), (Of(version).CaSerialIsRandom, Of(version).CaBackdating));
 
     [Theory]
     [InlineData("1.30.14", null)]
@@ -78,8 +78,8 @@ public class KubeadmCertificateRulesTests
     {
         KubeadmCertificateRules rules = Of(version);
         DateTimeOffset later = Make.Now.AddDays(365);
-        using PemWithKey authority = CertificateFactory.CreateAuthority(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, rules);
-        using IssuingAuthority issuer = Make.Issuer(authority);
+        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, rules);
+        using IssuingCa issuer = Make.Issuer(authority);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, later, Make.Year, rules);
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 
@@ -92,7 +92,7 @@ public class KubeadmCertificateRulesTests
     public void A_CA_with_an_identifier_is_repeated_by_the_leaves_of_every_version()
     {
         using PemWithKey authority = Make.Authority();
-        using IssuingAuthority issuer = Make.Issuer(authority);
+        using IssuingCa issuer = Make.Issuer(authority);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year, Of("1.16.2"));
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 

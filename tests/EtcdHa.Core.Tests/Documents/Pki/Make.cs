@@ -21,7 +21,7 @@ internal static class Make
     };
 
     public static PemWithKey Authority(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset? now = null)
-        => CertificateFactory.CreateAuthority(algorithm, now ?? Now, TenYears);
+        => CertificateFactory.CreateCa(algorithm, now ?? Now, TenYears);
 
     /// <summary>A key for a test that does not need a new one. RSA keys take long to generate, so each number is generated once.</summary>
     public static PrivateKey SharedKey(EtcdKeyAlgorithm algorithm, int number)
@@ -34,11 +34,11 @@ internal static class Make
         return PrivateKey.TryRead(pem.AsSpan(), out _)!;
     }
 
-    public static IssuingAuthority Issuer(PemWithKey authority) => IssuingAuthority.Read(authority.Pem, authority.KeyPem.Span);
+    public static IssuingCa Issuer(PemWithKey authority) => IssuingCa.Read(authority.Pem, authority.KeyPem.Span);
 
     public static PemWithKey Leaf(PemWithKey authority, CertificateProfile profile, DateTimeOffset? now = null, TimeSpan? validity = null)
     {
-        using IssuingAuthority issuer = Issuer(authority);
+        using IssuingCa issuer = Issuer(authority);
         return CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, now ?? Now, validity ?? Year);
     }
 

@@ -30,7 +30,7 @@ public sealed class FlagOrderTests
     public void The_patch_release_decides_whether_all_flags_are_sorted(string version, bool isSorted)
     {
         EtcdTopology topology = Samples.Page(version);
-        string[] names = [.. FoundPod.Read(EtcdManifest.Write(topology, topology.Members[0]))!.Flags.Select(f => f.Name)];
+        string[] names = [.. ObservedPod.Read(EtcdManifest.Write(topology, topology.Members[0]))!.Flags.Select(f => f.Name)];
 
         Assert.Equal(isSorted, names.SequenceEqual(names.Order(StringComparer.Ordinal)));
     }
@@ -44,11 +44,11 @@ public sealed class FlagOrderTests
         string grown = joined.Replace(",infra2=https://10.0.0.8:2380", "", StringComparison.Ordinal);
 
         Assert.NotEqual(Desired, found);
-        Assert.Equal(found, FoundingFlags.Keep(Topology, Desired, found));
-        Assert.Equal(joined, FoundingFlags.Keep(Topology, Desired, joined));
-        Assert.Equal(grown, FoundingFlags.Keep(Topology with { ClusterId = "beef" }, Desired, grown));
-        Assert.Equal(Desired, FoundingFlags.Keep(Topology, Desired, grown));
-        Assert.True(FoundingFlags.DifferAtMost(Desired, grown));
+        Assert.Equal(found, BootstrapFlags.Keep(Topology, Desired, found));
+        Assert.Equal(joined, BootstrapFlags.Keep(Topology, Desired, joined));
+        Assert.Equal(grown, BootstrapFlags.Keep(Topology with { ClusterId = "beef" }, Desired, grown));
+        Assert.Equal(Desired, BootstrapFlags.Keep(Topology, Desired, grown));
+        Assert.True(BootstrapFlags.DifferAtMost(Desired, grown));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class FlagOrderTests
         };
         string sorted = EtcdManifest.Write(topology with { KubernetesVersion = "v1.34.3" }, topology.Members[0]);
 
-        Assert.Equal(sorted, FoundingFlags.Keep(topology, EtcdManifest.Write(topology, topology.Members[0]), sorted));
+        Assert.Equal(sorted, BootstrapFlags.Keep(topology, EtcdManifest.Write(topology, topology.Members[0]), sorted));
     }
 
     [Theory]
@@ -74,8 +74,8 @@ public sealed class FlagOrderTests
     {
         string found = Reordered(Desired.Replace(old, changed, StringComparison.Ordinal), 0);
 
-        Assert.Equal(Desired, FoundingFlags.Keep(Topology, Desired, found));
-        Assert.False(FoundingFlags.DifferAtMost(Desired, found));
+        Assert.Equal(Desired, BootstrapFlags.Keep(Topology, Desired, found));
+        Assert.False(BootstrapFlags.DifferAtMost(Desired, found));
     }
 
     [Fact]
@@ -83,19 +83,19 @@ public sealed class FlagOrderTests
     {
         string found = Reordered(Desired, 1);
 
-        Assert.Equal(found, FoundingFlags.Keep(Topology, Desired, "# edited\n" + found));
+        Assert.Equal(found, BootstrapFlags.Keep(Topology, Desired, "# edited\n" + found));
     }
 
     [Theory]
     [MemberData(nameof(Seeds))]
     public void The_order_does_not_change_what_is_imported(int seed)
     {
-        FoundMember[] members = ManifestImportTests.Members(Desired);
-        FoundMember[] reordered = [.. members.Select((m, i) => m with { Manifest = Reordered(m.Manifest, seed + i) })];
+        ObservedMember[] members = ManifestImportTests.Members(Desired);
+        ObservedMember[] reordered = [.. members.Select((m, i) => m with { Manifest = Reordered(m.Manifest, seed + i) })];
 
         Assert.Equal(Imported(members), Imported(reordered));
 
-        static string Imported(FoundMember[] members)
+        static string Imported(ObservedMember[] members)
         {
             EtcdTopology topology = ManifestImport.Read(members, new() { ConfiguredVersion = "v1.36.3" }).Topology;
             return TopologyFile.Write(topology with { ExtraArgs = [.. topology.ExtraArgs.OrderBy(a => a.Name, StringComparer.Ordinal)] });
@@ -108,7 +108,7 @@ public sealed class FlagOrderTests
     public void Import_keeps_the_configured_version_when_another_patch_release_wrote_the_manifests(string configured, string writer)
     {
         EtcdTopology written = Samples.Page(writer);
-        FoundMember[] members = ManifestImportTests.Members(EtcdManifest.Write(written, written.Members[0]));
+        ObservedMember[] members = ManifestImportTests.Members(EtcdManifest.Write(written, written.Members[0]));
 
         EtcdTopology topology = ManifestImport.Read(members, new() { ConfiguredVersion = configured }).Topology;
 

@@ -27,7 +27,7 @@ public sealed class ManifestImportTests
     [MemberData(nameof(OfPage))]
     public void A_cluster_of_the_pages_configuration_is_imported_without_a_loss(string file)
     {
-        FoundMember[] members = Members(Golden.Text(file));
+        ObservedMember[] members = Members(Golden.Text(file));
 
         EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
 
@@ -39,7 +39,7 @@ public sealed class ManifestImportTests
     [MemberData(nameof(OfDefaults))]
     public void One_of_kubeadms_defaults_differs_in_what_the_page_sets_and_in_nothing_else(string file)
     {
-        FoundMember member = Assert.Single(Members(Golden.Text(file)));
+        ObservedMember member = Assert.Single(Members(Golden.Text(file)));
 
         EtcdTopology topology = ManifestImport.Read([member], new()).Topology;
 
@@ -66,7 +66,7 @@ public sealed class ManifestImportTests
     public void Of_versions_with_the_same_manifest_the_one_asked_for_then_the_configurations_then_the_kubelets_is_taken(
         string? given, string? configured, string? kubelet, string expected)
     {
-        FoundSettings settings = new() { KubernetesVersion = given, ConfiguredVersion = configured, KubeletVersion = kubelet };
+        ObservedSettings settings = new() { KubernetesVersion = given, ConfiguredVersion = configured, KubeletVersion = kubelet };
 
         EtcdTopology topology = ManifestImport.Read(Members(Golden.Text("kubeadm-1.32.13/infra0/etcd.yaml")), settings).Topology;
 
@@ -76,8 +76,8 @@ public sealed class ManifestImportTests
     [Fact]
     public void What_members_have_of_their_own_stays_theirs()
     {
-        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
-        FoundMember With(FoundMember member, string more) => member with
+        ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        ObservedMember With(ObservedMember member, string more) => member with
         {
             Manifest = member.Manifest.Replace("    image: ", more + "    image: ", StringComparison.Ordinal),
             ServerCertSans = [member.Name, "localhost", "127.0.0.1", "::1", "etcd.example.com", .. member == members[1] ? ["infra1.example.com"] : Array.Empty<string>()],
@@ -105,7 +105,7 @@ public sealed class ManifestImportTests
     [InlineData("--listen-client-urls=https://10.0.0.6:2379", "--listen-client-urls=https://0.0.0.0:2379")]
     public void A_manifest_in_another_hand_gives_the_same_topology(string theirs, string other)
     {
-        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
         string changed = members[0].Manifest.Replace(theirs, other, StringComparison.Ordinal);
         Assert.NotEqual(members[0].Manifest, changed);
@@ -118,7 +118,7 @@ public sealed class ManifestImportTests
     [Fact]
     public void Variables_in_the_place_of_flags_are_flags_and_the_others_stay()
     {
-        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         string manifest = members[0].Manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
             "    image: ", "    env:\n    - name: ETCD_DATA_DIR\n      value: /srv/etcd\n    - name: ETCD_LOG_LEVEL\n      value: debug\n    image: ", StringComparison.Ordinal);
         members = [.. members.Select(m => m with { Manifest = manifest, Settings = EtcdCommandLine.Read([], ["ETCD_DATA_DIR=/srv/etcd"], []) })];
@@ -132,7 +132,7 @@ public sealed class ManifestImportTests
     [Fact]
     public void Of_a_configuration_file_who_and_where_a_member_is_is_taken_over_and_the_rest_is_told()
     {
-        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
         string manifest = Regex.Replace(members[0].Manifest, "(    - --.*\n)+", "    - --config-file=/etc/etcd/etcd.conf.yaml\n");
         EtcdCommandLine settings = EtcdCommandLine.Read(["--config-file=/etc/etcd/etcd.conf.yaml"], [], ["data-dir: /var/lib/etcd", "listen-peer-urls: https://10.0.0.6:2380"]);
@@ -148,7 +148,7 @@ public sealed class ManifestImportTests
     [InlineData("  - command:\n", "  - commands:\n", "manifest")]
     public void What_no_topology_can_say_is_refused_and_named(string theirs, string other, string what)
     {
-        FoundMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
+        ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         members[0] = members[0] with { Manifest = members[0].Manifest.Replace(theirs, other, StringComparison.Ordinal) };
 
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(members, new()));
@@ -161,7 +161,7 @@ public sealed class ManifestImportTests
 
     private static bool IsUnfit(string file) => file.Contains("extra-args-dup", StringComparison.Ordinal) || file.Contains("image-etcd", StringComparison.Ordinal);
 
-    private static string Written(EtcdTopology topology, FoundMember member)
+    private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
     // Since 1.32 the page's arguments stand behind the others.
@@ -169,12 +169,12 @@ public sealed class ManifestImportTests
         => manifest.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !OnlyInStackedOnes.Any(flag => line.Contains(flag + "=", StringComparison.Ordinal))).Order(StringComparer.Ordinal);
 
     /// <summary>etcd's list, and for each other member the manifest that its host would have.</summary>
-    internal static FoundMember[] Members(string manifest)
+    internal static ObservedMember[] Members(string manifest)
     {
         string Flag(string name) => Regex.Match(manifest, $"- --{name}=(.*)").Groups[1].Value;
         (string Name, string Url)[] cluster = [.. Flag("initial-cluster").Split(',').Select(m => m.Split('=', 2)).Select(m => (m[0], m[1]))];
         string own = Flag("initial-advertise-peer-urls");
-        return [.. cluster.Select(m => new FoundMember(m.Name, m.Name, [m.Url], [m.Url.Replace("2380", "2379", StringComparison.Ordinal)], m.Url == own ? manifest : Of(m.Name, m.Url)))];
+        return [.. cluster.Select(m => new ObservedMember(m.Name, m.Name, [m.Url], [m.Url.Replace("2380", "2379", StringComparison.Ordinal)], m.Url == own ? manifest : Of(m.Name, m.Url)))];
 
         string Of(string name, string url) => Regex.Replace(
             manifest.Replace($"--name={Flag("name")}", $"--name={name}", StringComparison.Ordinal), "(?m)^(?!.*initial-cluster=).*$",

@@ -82,7 +82,7 @@ public sealed class StagedClientTests : IDisposable
     private async Task StageAsync()
     {
         var folder = new StagingFolder(_folder.Path);
-        await folder.Authority.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
+        await folder.Ca.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         await folder.Certificates(_topology, Member, Make.Now).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
     }
 }

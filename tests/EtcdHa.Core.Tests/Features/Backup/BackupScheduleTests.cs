@@ -57,7 +57,7 @@ public sealed class BackupScheduleTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(2);
         cluster["infra1"].Install("systemctl", "exit 1");
-        EtcdBackupSchedule schedule = await BackupSchedule.LookAsync(
+        EtcdBackupSchedule schedule = await BackupSchedule.ObserveAsync(
             cluster.Topology, cluster.Hosts, TimeProvider.System, TestContext.Current.CancellationToken);
         Assert.Equal([EtcdBackupScheduleState.Missing, EtcdBackupScheduleState.Unknown], schedule.Hosts.Select(h => h.State));
         Assert.Contains("infra1: ", schedule.Reason, StringComparison.Ordinal);
@@ -77,6 +77,6 @@ public sealed class BackupScheduleTests
         Assert.Equal(2025, (await LookAsync()).LastBackup?.Year);
 
         Task<EtcdBackupSchedule> LookAsync()
-            => BackupSchedule.LookAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, TestContext.Current.CancellationToken);
+            => BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, TestContext.Current.CancellationToken);
     }
 }

@@ -33,7 +33,7 @@ public sealed class BackupTimerTests
         await cluster.RunAsync(plan);
 
         Assert.Empty(await DriftAsync());
-        Assert.Equal(Schedule.Interval, (await BackupSchedule.LookAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token)).Interval);
+        Assert.Equal(Schedule.Interval, (await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token)).Interval);
 
         async Task<IEnumerable<string>> DriftAsync()
             => (await new ClusterComparer(cluster.Hosts, null, 4, TimeProvider.System).CompareAsync(cluster.Request(), cluster.Events, Token))
@@ -64,7 +64,7 @@ public sealed class BackupTimerTests
         EtcdTopology synced = await backups.SyncAsync(known, known.Members, Token);
 
         Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, StagedTopology.Read(cluster.StagingPath).BackupSchedule));
-        ScheduledBackups added = await cluster["infra1"].Session.AskAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
+        ScheduledBackups added = await cluster["infra1"].Session.QueryAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
         Assert.Equal((true, Schedule), (added.IsOn, added.Settings));
     }
 

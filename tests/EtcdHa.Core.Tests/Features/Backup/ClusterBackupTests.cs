@@ -151,7 +151,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_files.Path);
         IEnumerable<string> Outdated() => new BackupRetention(1, 0, 0, 0)
-            .Outdated(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsWhole(b, token)).Select(b => b.Path);
+            .Outdated(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsComplete(b, token)).Select(b => b.Path);
         Assert.Equal([backups[1].Path], Outdated());
 
         using (FileStream newest = File.OpenWrite(backups[0].Path))
@@ -181,7 +181,7 @@ public sealed class ClusterBackupTests : IDisposable
         {
             File.WriteAllBytes(encrypted, new byte[length]);
             EtcdBackup found = Assert.Single(BackupFiles.FindIn(_files.Path));
-            Assert.Equal((isWhole, false), (found.IsVerified, BackupFiles.IsWhole(found, TestContext.Current.CancellationToken)));
+            Assert.Equal((isWhole, false), (found.IsVerified, BackupFiles.IsComplete(found, TestContext.Current.CancellationToken)));
         }
     }
 
@@ -239,7 +239,7 @@ public sealed class ClusterBackupTests : IDisposable
     private async Task<IReadOnlyList<EtcdBackup>> BringAsync(TestCluster cluster, int count)
     {
         List<EtcdBackup> brought = [];
-        await Work(cluster, Health()).BringAsync(_files.Path, count, brought.Add, TestContext.Current.CancellationToken);
+        await Work(cluster, Health()).DownloadAsync(_files.Path, count, brought.Add, TestContext.Current.CancellationToken);
         return brought;
     }
 

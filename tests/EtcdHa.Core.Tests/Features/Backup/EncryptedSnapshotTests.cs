@@ -91,7 +91,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
 
     private void MakeRecipient(string name)
     {
-        using PemWithKey made = CertificateFactory.CreateAuthority(
+        using PemWithKey made = CertificateFactory.CreateCa(
             EtcdKeyAlgorithm.Rsa2048, Make.Now, Make.Year, newKey: algorithm => Make.SharedKey(algorithm, _recipients++));
         File.WriteAllText(_files[name + ".key"], Make.KeyText(made));
         Assert.Equal(0, TestHost.Run("openssl", "req", "-x509", "-key", _files[name + ".key"], "-subj", "/CN=" + name, "-out", _files[name + ".crt"]));

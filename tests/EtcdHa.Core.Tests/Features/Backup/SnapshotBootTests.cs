@@ -67,7 +67,7 @@ public sealed class SnapshotBootTests : IDisposable
         }
 
         await etcd.EtcdctlAsync("snapshot", "save", saved);
-        Assert.NotEmpty(SnapshotProof.Read(saved, TestContext.Current.CancellationToken).Alarms);
+        Assert.NotEmpty(SnapshotVerifier.Read(saved, TestContext.Current.CancellationToken).Alarms);
         host.Around("export ETCDCTL_CERT=/missing.crt ETCDCTL_KEY=/missing.key");
 
         Assert.InRange((await BootAsync(host, etcd, saved, _ => { })).Keys, 1, 3);
@@ -92,6 +92,6 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdTopology topology = Samples.Page() with { DataDirectory = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
-            RestoreFile.Of(file, ""), isSealed: true, progress, TestContext.Current.CancellationToken);
+            RemoteFile.Of(file, ""), isSealed: true, progress, TestContext.Current.CancellationToken);
     }
 }

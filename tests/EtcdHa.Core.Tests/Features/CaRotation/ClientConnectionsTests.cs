@@ -36,12 +36,12 @@ public sealed class ClientConnectionsTests
         using var listener = new TcpListener(IPAddress.Parse(address), 0);
         listener.Start();
         int port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        Assert.Empty(await host.Session.AskAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
+        Assert.Empty(await host.Session.QueryAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
 
         using var client = new TcpClient(listener.LocalEndpoint.AddressFamily);
         await client.ConnectAsync(IPAddress.Parse(address), port, TestContext.Current.CancellationToken);
 
-        Assert.Equal([IPAddress.Parse(address)], await host.Session.AskAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
-        Assert.Equal([IPAddress.Parse(address)], await host.Session.AskAsync(ClientConnections.OwnQuery(port), TestContext.Current.CancellationToken));
+        Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
+        Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.OwnQuery(port), TestContext.Current.CancellationToken));
     }
 }

@@ -28,15 +28,15 @@ public sealed class RotationOrderTests
     {
         if (isItsTurn)
         {
-            Assert.Equal([asked], RotationOrder.Of(begun, asked, isBack: false));
+            Assert.Equal([asked], RotationOrder.Of(begun, asked, isRollback: false));
         }
         else
         {
-            Assert.Equal("AuthorityPassRefused", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(begun, asked, isBack: false)).ErrorId);
+            Assert.Equal("AuthorityPassRefused", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(begun, asked, isRollback: false)).ErrorId);
         }
     }
 
     [Fact]
     public void What_was_not_begun_is_not_taken_back()
-        => Assert.Equal("AuthorityPassRefused", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(null, All, isBack: true)).ErrorId);
+        => Assert.Equal("AuthorityPassRefused", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(null, All, isRollback: true)).ErrorId);
 }

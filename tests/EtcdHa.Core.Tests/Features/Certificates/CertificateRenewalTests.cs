@@ -163,7 +163,7 @@ public sealed class CertificateRenewalTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         Directory.Delete(cluster.StagingPath, recursive: true);
-        await cluster.Folder.Authority.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
+        await cluster.Folder.Ca.EnsureAsync(cluster.Topology, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
 
         Assert.Empty(await cluster.RenewAsync());
 
@@ -177,7 +177,7 @@ public sealed class CertificateRenewalTests
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         Directory.Delete(cluster.StagingPath, recursive: true);
         EtcdTopology brief = cluster.Topology with { CaCertificateValidity = TimeSpan.FromHours(1) };
-        await cluster.Folder.Authority.EnsureAsync(brief, DateTimeOffset.UtcNow.AddDays(-1), TestContext.Current.CancellationToken);
+        await cluster.Folder.Ca.EnsureAsync(brief, DateTimeOffset.UtcNow.AddDays(-1), TestContext.Current.CancellationToken);
         int asked = cluster[0].Traffic.Count;
 
         EtcdCertificateException refused = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.RenewAsync());
@@ -206,8 +206,8 @@ public sealed class CertificateRenewalTests
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdMember member = cluster.Topology.Members[0];
         string old = cluster.SerialOf(0, "etcd/server");
-        string key = File.ReadAllText(cluster.Folder.AuthorityKeyPath);
-        File.Delete(cluster.Folder.AuthorityKeyPath);
+        string key = File.ReadAllText(cluster.Folder.CaKeyPath);
+        File.Delete(cluster.Folder.CaKeyPath);
         await cluster.Folder.Requests(cluster.Topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
 
         // What is there is what the host has: keys and requests are new, and stay until they are answered.

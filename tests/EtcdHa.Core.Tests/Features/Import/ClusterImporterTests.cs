@@ -61,7 +61,7 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, includeAuthorityKey: true));
 
-        Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found.Certificates.AuthorityKey!));
+        Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found.Certificates.CaKey!));
         Assert.Equal("infra0", found.Topology.CaKeyHost);
         string staging = cluster.StagingPath + "-again";
         ImportedStaging.Write(found.Topology, staging, found.Certificates);
@@ -174,10 +174,10 @@ public sealed class ClusterImporterTests
         var known = new EtcdTopology { KubernetesVersion = "", Members = [new(address, address)] };
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
         var importer = new ClusterImporter(known, cluster.Ssh, targets, list ?? new MemberList(Listed(cluster)), 4);
-        ImportedCluster? found = await importer.LookAsync(null, cluster.Events, TestContext.Current.CancellationToken);
+        ImportedCluster? found = await importer.ObserveAsync(null, cluster.Events, TestContext.Current.CancellationToken);
         return found is null || !includeAuthorityKey ? found : found with
         {
-            Certificates = found.Certificates with { AuthorityKey = await importer.ReadAuthorityKeyAsync(found, TestContext.Current.CancellationToken) },
+            Certificates = found.Certificates with { CaKey = await importer.ReadCaKeyAsync(found, TestContext.Current.CancellationToken) },
         };
     }
 

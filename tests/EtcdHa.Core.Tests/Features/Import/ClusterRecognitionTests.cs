@@ -32,10 +32,10 @@ public sealed class ClusterRecognitionTests
     }
 
     private static SurveyedHost Host(EtcdMember via, string[] facts) => facts is [var name, var id, var authority]
-        ? new(via, Files($"--name={name}"), new Dictionary<string, string> { [KubeadmCertificates.AuthorityName] = Authority(authority) }) { ClusterId = id }
+        ? new(via, Files($"--name={name}"), new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authority(authority) }) { ClusterId = id }
         : new(via, Files(), new Dictionary<string, string>());
 
-    private static FoundHost Files(params string[] flags) => new("host", "", EtcdCommandLine.Read(flags, [], []), null, null);
+    private static ObservedHost Files(params string[] flags) => new("host", "", EtcdCommandLine.Read(flags, [], []), null, null);
 
     private static string Authority(string name) => Pem.Write(Pem.Certificate, Encoding.ASCII.GetBytes(name));
 }

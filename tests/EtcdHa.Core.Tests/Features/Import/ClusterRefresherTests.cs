@@ -64,6 +64,6 @@ public sealed class ClusterRefresherTests
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
         var importer = new ClusterImporter(stale, cluster.Ssh, targets, new FakeEtcdClient(), 4);
         var refresher = new ClusterRefresher(stale, cluster.StagingPath, importer, cluster.Ssh, targets, 4, cluster.Events);
-        return (await refresher.LookAsync(TestContext.Current.CancellationToken)).Topology;
+        return (await refresher.ObserveAsync(TestContext.Current.CancellationToken)).Topology;
     }
 }

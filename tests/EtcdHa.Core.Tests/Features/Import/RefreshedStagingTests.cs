@@ -55,19 +55,19 @@ public sealed class RefreshedStagingTests : IDisposable
     public async Task D7_After_a_CA_rotation_the_old_CA_key_is_retired_and_never_deleted(bool includesCaKey)
     {
         StagingFolder own = await StageAsync("own"), colleague = await StageAsync("colleague");
-        string oldKey = File.ReadAllText(own.AuthorityKeyPath);
-        byte[]? newKey = includesCaKey ? File.ReadAllBytes(colleague.AuthorityKeyPath) : null;
-        ImportedCertificates onHosts = CertificatesOf(colleague, Topology) with { AuthorityKey = newKey?.ToArray() };
+        string oldKey = File.ReadAllText(own.CaKeyPath);
+        byte[]? newKey = includesCaKey ? File.ReadAllBytes(colleague.CaKeyPath) : null;
+        ImportedCertificates onHosts = CertificatesOf(colleague, Topology) with { CaKey = newKey?.ToArray() };
 
         new RefreshedStaging(own, Topology, onHosts, _ => { }).Write(Make.Now);
 
-        Assert.Equal(oldKey, File.ReadAllText(own.AuthorityPath(Assert.Single(own.RetiredAuthorities), ".key")));
-        Assert.Equal(onHosts.AuthorityPem, File.ReadAllText(own.AuthorityCertificatePath));
-        Assert.Equal(newKey, File.Exists(own.AuthorityKeyPath) ? File.ReadAllBytes(own.AuthorityKeyPath) : null);
+        Assert.Equal(oldKey, File.ReadAllText(own.CaPath(Assert.Single(own.RetiredCas), ".key")));
+        Assert.Equal(onHosts.CaPem, File.ReadAllText(own.CaCertificatePath));
+        Assert.Equal(newKey, File.Exists(own.CaKeyPath) ? File.ReadAllBytes(own.CaKeyPath) : null);
     }
 
     private static ImportedCertificates CertificatesOf(StagingFolder folder, EtcdTopology topology) => new(
-        File.ReadAllText(folder.AuthorityCertificatePath),
+        File.ReadAllText(folder.CaCertificatePath),
         topology.Members.ToDictionary(
             member => member.Name,
             IReadOnlyDictionary<string, string> (member)
@@ -77,7 +77,7 @@ public sealed class RefreshedStagingTests : IDisposable
     {
         var folder = new StagingFolder(_files[name]);
         StagedTopology.Write(Topology, folder.Path);
-        await folder.Authority.EnsureAsync(Topology, Make.Now, Token);
+        await folder.Ca.EnsureAsync(Topology, Make.Now, Token);
         foreach (EtcdMember member in Topology.Members)
         {
             await folder.Certificates(Topology, member, Make.Now).EnsureAsync(CertificateReplacement.All, Token);

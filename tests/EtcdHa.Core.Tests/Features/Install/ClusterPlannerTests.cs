@@ -160,18 +160,18 @@ public sealed class ClusterPlannerTests
         var folder = new StagingFolder(cluster.StagingPath);
         StagedTopology.Write(topology, cluster.StagingPath);
         folder.WriteKubeadmConfig(cluster.Member, KubeadmConfigWriter.Write(topology, cluster.Member));
-        await folder.Authority.EnsureAsync(topology, now, token);
+        await folder.Ca.EnsureAsync(topology, now, token);
         await folder.Certificates(topology, cluster.Member, now).EnsureAsync(CertificateReplacement.None, token);
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(cluster.StagingPath, cluster.Member, includeCaKey: true);
         HostSession session = cluster.Host.Session;
-        var site = new MemberSite(topology, cluster.Member, session.HostName, cluster.StagingPath);
+        var site = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
         var tools = new StepTools(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(2), Now = now };
         await KubeletInstaller.InstallAsync(session, site, new KubeletOptions(), tools, token);
         await MemberFilesCopier.CopyAsync(session, site, MemberSteps.MemberFiles(topology, pki, config), false, tools, token);
         ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Member, false);
         await StaticPodInstaller.InstallAsync(session, site, expected, EtcdManifestGenerator.Native, tools, token);
         Assert.Equal(EtcdManifest.Write(topology, cluster.Member), cluster.Host.Read(MemberSteps.ManifestPath));
-        Assert.Equal(9, KubeadmCertificates.FilesOf(true).Count(n => n != KubeadmCertificates.AuthorityCertificateFile));
+        Assert.Equal(9, KubeadmCertificates.FilesOf(true).Count(n => n != KubeadmCertificates.CaCertificateFile));
     }
 
     private static string Sha256(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))).ToLowerInvariant();

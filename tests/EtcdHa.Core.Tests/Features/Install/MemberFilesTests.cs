@@ -141,7 +141,7 @@ public sealed class MemberFilesTests
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
 
-        IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, Expected() with { AuthoritySha256 = new string('0', 64) });
+        IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, Expected() with { CaSha256 = new string('0', 64) });
 
         Assert.Equal(["another CA than the staging folder's"], rows.Single(r => !r.Passed).Findings);
         Assert.EndsWith("etcd/ca.crt", rows.Single(r => !r.Passed).Path, StringComparison.Ordinal);
@@ -255,7 +255,7 @@ public sealed class MemberFilesTests
     {
         EtcdHostException error = Assert.Throws<EtcdHostException>(() => answer.StartsWith("crt", StringComparison.Ordinal)
             ? (object)MemberFilesInspection.Read(new("host", answer), ["etcd/ca.crt"])
-            : HostLook.Read(new("host", answer), ["/x"], []));
+            : StatScript.Read(new("host", answer), ["/x"], []));
 
         Assert.Equal("HostAnswerUnreadable", error.ErrorId);
         Assert.Equal("host: the host's answer could not be read: " + answer.Replace("\n", "; ", StringComparison.Ordinal), error.Message);
@@ -329,6 +329,6 @@ public sealed class MemberFilesTests
     private static async Task<IReadOnlyList<EtcdFileCheck>> CheckAsync(TestHost host, ExpectedFiles? expected = null, DateTimeOffset? now = null)
     {
         HostQuery<IReadOnlyList<CheckedFile>> query = MemberFilesChecker.Query(TestHost.Site(Cluster), expected ?? Expected(), now ?? Make.Now);
-        return [.. (await host.Session.AskAsync(query, TestContext.Current.CancellationToken)).Select(f => f.Row)];
+        return [.. (await host.Session.QueryAsync(query, TestContext.Current.CancellationToken)).Select(f => f.Row)];
     }
 }

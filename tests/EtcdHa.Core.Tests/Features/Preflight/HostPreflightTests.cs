@@ -131,7 +131,7 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdTopology cluster = NewCluster();
 
         EtcdHostCheck[] rows = Of(
-            await RunAsync(cluster, null, null, Host(cluster, 0, host, NoStaging with { AuthoritySha256 = "ab" })), EtcdHostCheckKind.Certificates);
+            await RunAsync(cluster, null, null, Host(cluster, 0, host, NoStaging with { CaSha256 = "ab" })), EtcdHostCheckKind.Certificates);
 
         Assert.Contains(rows, r => (r.Severity, r.Finding) == (EtcdCheckSeverity.Error, "another CA than the staging folder's: etcd/ca.crt"));
         Assert.Contains(rows, r => r.Severity == EtcdCheckSeverity.Warning && r.Finding.StartsWith("not there: ", StringComparison.Ordinal) && r.Finding.Contains("etcd/server.key", StringComparison.Ordinal));

@@ -61,5 +61,5 @@ public sealed class TemporaryListenerTests : PreflightTest
     }
 
     private static async Task<string> RunAsync(TestHost host, string script)
-        => (await host.Session.AskAsync([new HostQuery(script)], TestContext.Current.CancellationToken, mayFail: true)).Text;
+        => (await host.Session.QueryAsync([new HostQuery(script)], TestContext.Current.CancellationToken, mayFail: true)).Text;
 }

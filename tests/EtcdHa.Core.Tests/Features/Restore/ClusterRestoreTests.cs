@@ -26,7 +26,7 @@ public sealed class ClusterRestoreTests
         EtcdTopology topology = cluster.Topology;
         await cluster.CareAsync(async (hosts, health, _, events) =>
         {
-            var settings = new RunSettings { Governor = new GovernorSettings { Health = TimeSpan.FromSeconds(10) } };
+            var settings = new RunSettings { QuorumGuard = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(10) } };
             var restore = new ClusterRestore(
                 new PlanRequest(topology, topology.Members, cluster.StagingPath, new()), new("infra0") { Survivor = topology.Members[0] }, [], hosts,
                 TestHost.RunOf("20261126T104227Z-00000002"), new RecordingJournal(), health, settings, events, TimeProvider.System);
@@ -37,7 +37,7 @@ public sealed class ClusterRestoreTests
                 Directory.Move(cluster[member]["/var/lib/etcd/member/wal"], cluster[member]["/var/lib/away"]);
             }
 
-            Assert.Contains("infra0, infra1, infra2 from the data of infra0", await restore.LookAsync(Token), StringComparison.Ordinal);
+            Assert.Contains("infra0, infra1, infra2 from the data of infra0", await restore.ObserveAsync(Token), StringComparison.Ordinal);
             foreach (int member in away)
             {
                 Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd/member/wal"]);
@@ -108,7 +108,7 @@ public sealed class ClusterRestoreTests
         string folder = Directory.CreateDirectory(files["staging"]).FullName;
         byte[] bytes = SnapshotReaderTests.Bytes("3.5.30")[..^32];
         bytes.AsSpan(8192).Clear();
-        RestoreFile database = new(
+        RemoteFile database = new(
             bytes.Length, Convert.ToHexStringLower(SHA256.HashData(bytes)), (_, _, _) => Task.FromResult<ReadOnlyMemory<byte>>(bytes));
 
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(

@@ -71,7 +71,7 @@ public sealed class DataRestorerTests
 
         async Task<(bool, bool)> LeftAsync()
         {
-            RestoreMark? mark = await host.Session.AskAsync(RestoreMark.Query(Topology), Token);
+            RestoreMark? mark = await host.Session.QueryAsync(RestoreMark.Query(Topology), Token);
             Assert.Equal(new(7, 900), mark!.Revisions);
             return (mark.HasFile, mark.IsReady);
         }
@@ -94,6 +94,6 @@ public sealed class DataRestorerTests
 
     private static DataRestorer On(TestHost host, EtcdTopology? topology = null) => new(host.Session, TestHost.Site(topology ?? Topology));
 
-    private static RestoreFile Of(string content)
+    private static RemoteFile Of(string content)
         => new(content.Length, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content))), (_, _, _) => throw new NotSupportedException());
 }

@@ -39,7 +39,7 @@ public sealed class RecoveryOptionsTests
             {
                 for (int i = 0; i < 10; i++)
                 {
-                    await health.CallAsync(topology, member, DataCareTests.Put(name, 100_000), Token);
+                    await health.CallAsync(topology, member, EtcdMaintenanceTests.Put(name, 100_000), Token);
                 }
 
                 return await SnapshotDownload.SaveAsync(health, topology, member, Path.Combine(cluster.StagingPath, name), null, Token);

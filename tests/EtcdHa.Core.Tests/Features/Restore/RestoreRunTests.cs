@@ -145,13 +145,13 @@ public sealed class RestoreRunTests : IAsyncDisposable
         _cluster = await TestCluster.CreateAsync(3);
         Cluster.Topology = Cluster.Topology with { InitialClusterToken = "first-build" };
         var folder = new StagingFolder(Cluster.StagingPath);
-        await folder.Authority.EnsureAsync(Cluster.Topology, DateTimeOffset.UtcNow, Token);
+        await folder.Ca.EnsureAsync(Cluster.Topology, DateTimeOffset.UtcNow, Token);
         await folder.Certificates(Cluster.Topology, Cluster.Member, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.All, Token);
         Cluster.Host.WriteWal(Cluster.Topology, Cluster.Member);
         Array.ForEach(unreachable.Split(' '), member => Cluster[member].Install("sudo", "exit 1"));
-        await using ClusterHealth health = Health(Cluster.Hosts);
+        await using EtcdClusterClient health = Health(Cluster.Hosts);
 
-        Exception? error = await Record.ExceptionAsync(() => Restore(Survivor, Cluster.Hosts, health, lost.Split(' ')).LookAsync(Token));
+        Exception? error = await Record.ExceptionAsync(() => Restore(Survivor, Cluster.Hosts, health, lost.Split(' ')).ObserveAsync(Token));
 
         Assert.Equal(expected, error is null ? null : Assert.IsType<EtcdClusterException>(error).ErrorId);
     }
@@ -229,19 +229,19 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         Cluster.Failures.Clear();
         await using ClusterHosts hosts = Cluster.Connections();
-        await using ClusterHealth health = Health(hosts);
+        await using EtcdClusterClient health = Health(hosts);
         EtcdClusterRestore? result = await Restore(source, hosts, health, lost: []).RunAsync(mayKeepRevision, Token);
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', Cluster.Failures.Values.Select(error => error.Message)));
         return result;
     }
 
-    private ClusterHealth Health(ClusterHosts hosts) => new(
+    private EtcdClusterClient Health(ClusterHosts hosts) => new(
         new HealthProbe(_etcd, null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true))),
         hosts,
         Cluster.StagingPath,
         HangGuard.Limit);
 
-    private ClusterRestore Restore(RestoreSource source, ClusterHosts hosts, ClusterHealth health, string[] lost) => new(
+    private ClusterRestore Restore(RestoreSource source, ClusterHosts hosts, EtcdClusterClient health, string[] lost) => new(
         Cluster.Request(),
         source,
         lost,
@@ -249,7 +249,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         new HostRun(RunIdentity.OfThisProcess("Restore-EtcdCluster", DateTimeOffset.UtcNow).On(Cluster.Topology), OperationLog.Silent),
         new RecordingJournal(),
         health,
-        new RunSettings { Governor = new GovernorSettings { Steady = TimeSpan.Zero } },
+        new RunSettings { QuorumGuard = new QuorumGuardSettings { Steady = TimeSpan.Zero } },
         new RunEvents { HostFailed = Fail, Warning = _warnings.Enqueue },
         TimeProvider.System)
     {

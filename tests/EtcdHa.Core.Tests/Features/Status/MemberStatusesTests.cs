@@ -117,7 +117,7 @@ public sealed class MemberStatusesTests
 
     // A host with the manifest, no etcd that runs, and a member's data; null: none.
     private static HostEtcd Host(ulong? dataOf)
-        => new([], [], IsKubeletRunning: true, Manifest, new DataDirectoryJudgement(dataOf is null ? EtcdDataOwner.None : EtcdDataOwner.ThisCluster, ""))
+        => new([], [], IsKubeletRunning: true, Manifest, new DataOwnership(dataOf is null ? EtcdDataOwner.None : EtcdDataOwner.ThisCluster, ""))
         {
             DataIds = dataOf is { } id ? new WalMetadata(id, Cluster) : null,
         };

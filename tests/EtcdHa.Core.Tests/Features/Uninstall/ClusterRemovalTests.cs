@@ -23,7 +23,7 @@ public sealed class ClusterRemovalTests
         await using TestCluster cluster = await RunningAsync("infra1", "infra2");
         await using ClusterHosts hosts = cluster.Connections();
         ClusterRemoval removal = Removal(cluster, hosts, new FakeHealth { Leader = "infra2", IsHealthy = (_, m) => m.Name != "infra1" });
-        IReadOnlyList<EtcdMember> asked = await removal.LookAsync([cluster.Member], Token);
+        IReadOnlyList<EtcdMember> asked = await removal.ObserveAsync([cluster.Member], Token);
         cluster.StartEtcd("infra0");
 
         await RequireKeptAsync(cluster, removal, asked, endsCluster: false);
@@ -35,7 +35,7 @@ public sealed class ClusterRemovalTests
         await using TestCluster cluster = await RunningAsync("infra0", "infra1", "infra2");
         await using ClusterHosts hosts = cluster.Connections();
         ClusterRemoval removal = Removal(cluster, hosts, new FakeHealth());
-        IReadOnlyList<EtcdMember> asked = await removal.LookAsync(cluster.Topology.Members, Token);
+        IReadOnlyList<EtcdMember> asked = await removal.ObserveAsync(cluster.Topology.Members, Token);
 
         await RequireKeptAsync(cluster, removal, [.. asked.Take(2)], endsCluster: true);
     }
@@ -65,8 +65,8 @@ public sealed class ClusterRemovalTests
     private ClusterRemoval Removal(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
     {
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
-        var settings = new GovernorSettings { Health = TimeSpan.FromSeconds(1), Steady = TimeSpan.Zero };
-        var governor = new Governor(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
-        return new ClusterRemoval(cluster.Topology, hosts, governor, 4, _events);
+        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(1), Steady = TimeSpan.Zero };
+        var quorumGuard = new QuorumGuard(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
+        return new ClusterRemoval(cluster.Topology, hosts, quorumGuard, 4, _events);
     }
 }

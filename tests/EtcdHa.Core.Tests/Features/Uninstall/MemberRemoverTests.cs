@@ -162,7 +162,7 @@ public sealed class MemberRemoverTests
     private async Task<EtcdMemberRemoval> RemoveAsync(TestHost host, TimeSpan? wait = null)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        MemberState state = await host.Session.AskAsync(MemberState.Query(_topology, Member, new KubeletOptions()), token);
+        MemberState state = await host.Session.QueryAsync(MemberState.Query(_topology, Member, new KubeletOptions()), token);
         return await MemberRemover.RemoveAsync(host.Session, _topology, state, wait ?? Wait, OperationLog.Silent, token);
     }
 

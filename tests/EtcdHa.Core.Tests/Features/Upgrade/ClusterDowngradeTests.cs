@@ -28,7 +28,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     private readonly List<ScriptedEtcd> _etcds = [];
     private readonly ConcurrentQueue<(DowngradeRequest.Types.DowngradeAction, string)> _sent = [];
     private readonly int[] _looks = new int[3];
-    private ClusterHealth _health = null!;
+    private EtcdClusterClient _health = null!;
     private EtcdTopology _topology = null!;
     private bool _isEnabled;
     private bool _isAnswerLost;
@@ -57,11 +57,11 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         };
         var staging = new StagingFolder(_folder["staging"]);
         (string certificate, string key) = _ca.Issue("kube-etcd-healthcheck-client");
-        Write(staging.AuthorityCertificatePath, _ca.Pem);
+        Write(staging.CaCertificatePath, _ca.Pem);
         Write(staging.CertificatePath(_topology.Members[0], KubeadmCertificates.HealthcheckClientName), certificate);
         Write(staging.KeyPath(_topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
-        _health = new ClusterHealth(new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
+        _health = new EtcdClusterClient(new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
     }
 
     public async ValueTask DisposeAsync()

@@ -76,5 +76,5 @@ public sealed class DataDirectoryLookTests
     }
 
     private static Task<DataDirectoryState> LookAsync(TestHost host, EtcdTopology? topology = null, EtcdMember? member = null)
-        => host.Session.AskAsync(DataDirectoryState.Query(topology ?? Samples.Page(), member ?? Samples.Page().Members[0]), TestContext.Current.CancellationToken);
+        => host.Session.QueryAsync(DataDirectoryState.Query(topology ?? Samples.Page(), member ?? Samples.Page().Members[0]), TestContext.Current.CancellationToken);
 }

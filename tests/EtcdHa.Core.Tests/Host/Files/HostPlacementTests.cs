@@ -148,7 +148,7 @@ public sealed class HostPlacementTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => host.ApplyAsync(new FileStep("~/x", "x"u8.ToArray(), HostStep.SshUserOwner, Readable, "~")));
-        string told = (await host.Session.AskAsync(
+        string told = (await host.Session.QueryAsync(
             [new WritablePathCheck().Query(Features.Preflight.Told.Subject())], TestContext.Current.CancellationToken, mayFail: true)).Text;
 
         Assert.Contains("ermission denied", error.Message, StringComparison.Ordinal);

@@ -128,7 +128,7 @@ public sealed class KubeletInstallerTests
         host.Install("sleep", $"unit={host.Root}/unit; case $1 in 0.0*) /usr/bin/sleep $1 ;; *) {Becomes("failed", "failed", 0)} ;; esac");
         string opens = wasOpen ? "true" : $"/usr/bin/grep -qs ^restart {host.Root}/systemctl.log";
         host.Install("grep", $"case $* in *:2808*) {opens} ;; *) exec /usr/bin/grep \"$@\" ;; esac");
-        StepTools tools = new(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1), EtcdProvesKubelet = etcdProvesIt };
+        StepTools tools = new(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1), EtcdVerifiesKubelet = etcdProvesIt };
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => KubeletInstaller.InstallAsync(host.Session, TestHost.Site(Samples.Page()), new(), tools, default));
@@ -332,7 +332,7 @@ public sealed class KubeletInstallerTests
         const string DropIn = "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf --pod-infra-container-image=r/pause:3.2\n";
         await using TestHost host = await WithKubeletAsync(shell);
         host.Write(KubeletOptions.DefaultDropInPath, DropIn, "640");
-        host.Write(KubeletOptions.PageConfigPath, "kind: KubeletConfiguration\nfailSwapOn: false\n");
+        host.Write(KubeletOptions.GuideConfigPath, "kind: KubeletConfiguration\nfailSwapOn: false\n");
         host.Write(KubeletOptions.DefaultConfigPath, "kind: KubeletConfiguration\ncgroupDriver: cgroupfs\n");
         using HostProcess kubelet = Kubelet(host, Argument);
         host.Unit(pid: kubelet.Id);

@@ -51,7 +51,7 @@ public sealed class KubeletLookTests : IDisposable
         host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || cat {Golden.PathOf($"containerd/{version}.toml")}");
         host.Write("/etc/containerd/config.toml", Golden.Text("containerd/config.toml"));
 
-        FoundRuntime runtime = Assert.Single(await LookAsync(host));
+        ObservedRuntime runtime = Assert.Single(await LookAsync(host));
 
         string? mirrors = version == "1.4.13" ? "docker.io" : null;
         Assert.Equal(Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9", InlineMirrors = mirrors }, runtime);
@@ -72,7 +72,7 @@ public sealed class KubeletLookTests : IDisposable
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", Golden.Text($"containerd/{folder}/config.toml"));
-        FoundRuntime dumped = await WithDumpAsync($"cat {Golden.PathOf($"containerd/{folder}/{version}.toml")}");
+        ObservedRuntime dumped = await WithDumpAsync($"cat {Golden.PathOf($"containerd/{folder}/{version}.toml")}");
 
         Assert.Equal((driver, image), (dumped.ServesCri ? dumped.CgroupDriver : null, dumped.SandboxImage));
 
@@ -82,7 +82,7 @@ public sealed class KubeletLookTests : IDisposable
             Assert.Equal(dumped, await WithDumpAsync("false") with { SandboxImage = image });
         }
 
-        async Task<FoundRuntime> WithDumpAsync(string dump)
+        async Task<ObservedRuntime> WithDumpAsync(string dump)
         {
             host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || {dump}");
             return Assert.Single(await LookAsync(host));
@@ -221,11 +221,11 @@ public sealed class KubeletLookTests : IDisposable
     /// <summary>None of the programs somebody put into this machine's /usr/local.</summary>
     internal const string OwnFolders = "mount -t tmpfs tmpfs /usr/local";
 
-    private static FoundRuntime Containerd(string? driver, Version? version = null)
+    private static ObservedRuntime Containerd(string? driver, Version? version = null)
         => new(EtcdContainerRuntime.Containerd, "/var/run/containerd/containerd.sock", driver, version);
 
-    private static async Task<IReadOnlyList<FoundRuntime>> LookAsync(TestHost host)
-        => (await host.Session.AskAsync(KubeletFacts.Query, TestContext.Current.CancellationToken)).Runtimes;
+    private static async Task<IReadOnlyList<ObservedRuntime>> LookAsync(TestHost host)
+        => (await host.Session.QueryAsync(KubeletFacts.Query, TestContext.Current.CancellationToken)).Runtimes;
 
     private static async Task<(EtcdContainerRuntime, string?)[]> DriversAsync(TestHost host)
         => [.. (await LookAsync(host)).Select(r => (r.Runtime, r.CgroupDriver))];

@@ -43,7 +43,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Kubeadm_on_the_host_writes_the_manifest_of_the_copied_configuration_and_etcd_restarts_behind_the_governor()
+    public void Kubeadm_on_the_host_writes_the_manifest_of_the_copied_configuration_and_etcd_restarts_behind_the_quorum_guard()
     {
         using (Host.Plant(Plant, Undo))
         {

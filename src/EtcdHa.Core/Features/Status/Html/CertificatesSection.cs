@@ -15,9 +15,9 @@ internal static class CertificatesSection
         }
 
         // One CA on every host is one row; several are as many, and that is the finding of a page's reader.
-        var authorities = report.Certificates.Where(IsAuthority).GroupBy(c => c.Sha256).ToList();
+        var cas = report.Certificates.Where(IsCa).GroupBy(c => c.Sha256).ToList();
         IEnumerable<Markup> shared =
-            authorities.Select(g => Certificate(g.First(), "on " + string.Join(", ", g.Select(c => c.Member)), report));
+            cas.Select(g => Certificate(g.First(), "on " + string.Join(", ", g.Select(c => c.Member)), report));
         return Section(
             "certificates",
             "Certificates",
@@ -27,7 +27,7 @@ internal static class CertificatesSection
                 Heads,
                 [
                     Group(Heads.Length, Text("CA"), shared),
-                    .. report.Certificates.Where(c => !IsAuthority(c)).GroupBy(c => c.Member)
+                    .. report.Certificates.Where(c => !IsCa(c)).GroupBy(c => c.Member)
                         .Select(g => Group(Heads.Length, Text(g.Key), g.Select(c => Certificate(c, "", report)))),
                 ]));
     }
@@ -49,5 +49,5 @@ internal static class CertificatesSection
             Lines(Text(ReportText.Day(certificate.NotAfter)), left));
     }
 
-    private static bool IsAuthority(ReportCertificate certificate) => certificate.Name == KubeadmCertificates.AuthorityName;
+    private static bool IsCa(ReportCertificate certificate) => certificate.Name == KubeadmCertificates.CaName;
 }

@@ -21,7 +21,7 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     public SshCertificate? Presented { get; private set; }
 
     /// <summary>What known_hosts says of the CA; Unknown also when the certificate has no signature of it that counts.</summary>
-    public HostKeyVerdict Authority { get; private set; } = new(HostKeyStatus.Unknown, null);
+    public HostKeyVerdict Ca { get; private set; } = new(HostKeyStatus.Unknown, null);
 
     /// <summary>Why the certificate does not vouch for the key, for a message; null when it does.</summary>
     public string? Problem { get; private set; }
@@ -29,10 +29,10 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     public bool Counts(SshCertificate certificate)
     {
         Presented = certificate;
-        Authority = knownHosts.CheckAuthority(target.KnownHostsName, certificate);
-        SshHostKey authority = certificate.Authority;
-        Problem = Authority.Status != HostKeyStatus.Trusted
-            ? $"known_hosts does not trust its CA {authority.Type} {authority.Fingerprint} for {target.KnownHostsName}"
+        Ca = knownHosts.CheckAuthority(target.KnownHostsName, certificate);
+        SshHostKey ca = certificate.Ca;
+        Problem = Ca.Status != HostKeyStatus.Trusted
+            ? $"known_hosts does not trust its CA {ca.Type} {ca.Fingerprint} for {target.KnownHostsName}"
             : Refuse(certificate);
         return Problem is null;
     }

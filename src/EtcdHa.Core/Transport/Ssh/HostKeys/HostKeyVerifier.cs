@@ -32,7 +32,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
             }
 
             bool counts = _certificate.Counts(certificate);
-            if (_certificate.Authority is { Status: HostKeyStatus.Revoked, Entry: { } entry })
+            if (_certificate.Ca is { Status: HostKeyStatus.Revoked, Entry: { } entry })
             {
                 Refusal = Error("SshHostKeyRevoked", target.ToString(), entry.Key.Type, entry.Key.Fingerprint, entry.Place);
                 throw Refusal;
@@ -70,7 +70,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
                 SshHostKey key = SshHostKey.FromBlob(blob) ?? throw Error("SshHostKeyUnreadable", target.ToString());
                 if (_accepted is null)
                 {
-                    Judge(key);
+                    Evaluate(key);
                     _accepted = key;
                 }
 
@@ -93,7 +93,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    private void Judge(SshHostKey key)
+    private void Evaluate(SshHostKey key)
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
@@ -110,7 +110,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
             // A host whose CA is trusted and whose certificate is bad is no new host.
-            if (_certificate is { Presented: { } bad, Authority.Status: HostKeyStatus.Trusted })
+            if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);
             }
@@ -145,7 +145,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
 
     private EtcdSshHostKeyException Invalid(SshCertificate certificate, string problem) =>
         Error("SshHostCertificateInvalid", target.ToString(), problem, certificate.Key.Type, certificate.Key.Fingerprint,
-            certificate.Authority.Fingerprint, target.KnownHostsName.WithoutPort ?? target.KnownHostsName.Text);
+            certificate.Ca.Fingerprint, target.KnownHostsName.WithoutPort ?? target.KnownHostsName.Text);
 
     private EtcdSshHostKeyException Error(string id, params object?[] arguments) => new(id, arguments) { Subject = target.ToString() };
 }

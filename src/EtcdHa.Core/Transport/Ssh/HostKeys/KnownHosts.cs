@@ -79,11 +79,11 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     {
         List<KnownHostsEntry> entries = EntriesOf(name);
         KnownHostsEntry? revoked = entries.Find(entry =>
-            entry.Marker == KnownHostsMarker.Revoked && (entry.Key.Equals(certificate.Key) || entry.Key.Equals(certificate.Authority)));
-        KnownHostsEntry? authority = entries.Find(entry =>
-            entry.Marker == KnownHostsMarker.CertificateAuthority && entry.Key.Equals(certificate.Authority));
+            entry.Marker == KnownHostsMarker.Revoked && (entry.Key.Equals(certificate.Key) || entry.Key.Equals(certificate.Ca)));
+        KnownHostsEntry? ca = entries.Find(entry =>
+            entry.Marker == KnownHostsMarker.CertificateAuthority && entry.Key.Equals(certificate.Ca));
         return revoked is not null ? new HostKeyVerdict(HostKeyStatus.Revoked, revoked)
-            : new HostKeyVerdict(authority is null ? HostKeyStatus.Unknown : HostKeyStatus.Trusted, authority);
+            : new HostKeyVerdict(ca is null ? HostKeyStatus.Unknown : HostKeyStatus.Trusted, ca);
     }
 
     private HashSet<string> TypesOf(string name) =>

@@ -28,7 +28,7 @@ internal sealed record SshCertificate(
     ulong ValidAfter,
     ulong ValidBefore,
     IReadOnlyList<string> CriticalOptions,
-    SshHostKey Authority,
+    SshHostKey Ca,
     string SignatureAlgorithm,
     ReadOnlyMemory<byte> Blob)
 {
@@ -56,13 +56,13 @@ internal sealed record SshCertificate(
             || !reader.TryReadString(out ReadOnlySpan<byte> critical) || ReadNames(critical, withValues: true) is not { } options
             || !reader.TryReadString(out ReadOnlySpan<byte> extensions) || ReadNames(extensions, withValues: true) is null
             || !reader.TryReadString(out _)
-            || !reader.TryReadString(out ReadOnlySpan<byte> authority) || !SshKeyForm.IsPlainKey(authority)
+            || !reader.TryReadString(out ReadOnlySpan<byte> ca) || !SshKeyForm.IsPlainKey(ca)
             || !reader.TryReadString(out ReadOnlySpan<byte> signature) || !new SshWireReader(signature).TryReadText(out string algorithm)
             || !reader.AtEnd
                 ? null
                 : new SshCertificate(
                     type, key, serial, (SshCertificateKind)kind, keyId, names, validAfter, validBefore, options,
-                    SshHostKey.FromBlob(authority)!, algorithm, blob.ToArray());
+                    SshHostKey.FromBlob(ca)!, algorithm, blob.ToArray());
     }
 
     /// <summary>Tells where a time lies.</summary>

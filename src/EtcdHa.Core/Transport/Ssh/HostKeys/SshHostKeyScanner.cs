@@ -37,7 +37,7 @@ internal static class SshHostKeyScanner
             string[] missing = [.. Kinds.Where((_, kind) => !keys.ContainsKey(kind)).SelectMany(names => names)];
             try
             {
-                SshHostKey key = await AskAsync(target, jumps, Offer, cancellationToken);
+                SshHostKey key = await QueryAsync(target, jumps, Offer, cancellationToken);
                 if (!keys.TryAdd(Array.FindIndex(Kinds, names => names.Any(name => SshAlgorithms.KeyType(name) == key.Type)), key))
                 {
                     break;
@@ -104,15 +104,15 @@ internal static class SshHostKeyScanner
             Port = target.Port,
             Type = certificate.Type,
             Fingerprint = certificate.Key.Fingerprint,
-            Status = check.Authority.Status switch
+            Status = check.Ca.Status switch
             {
                 HostKeyStatus.Revoked => EtcdSshHostKeyStatus.Revoked,
                 HostKeyStatus.Trusted => problem is null ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Invalid,
                 _ => EtcdSshHostKeyStatus.Unknown,
             },
-            KnownAt = check.Authority.Entry?.Place,
-            KnownHostsLine = $"@cert-authority {name.Text} {certificate.Authority}",
-            AuthorityFingerprint = certificate.Authority.Fingerprint,
+            KnownAt = check.Ca.Entry?.Place,
+            KnownHostsLine = $"@cert-authority {name.Text} {certificate.Ca}",
+            AuthorityFingerprint = certificate.Ca.Fingerprint,
             Principals = [.. certificate.Principals.Select(SshErrors.Plain)],
             ValidAfter = certificate.ValidAfter == 0 ? null : SshCertificate.DateOf(certificate.ValidAfter),
             ValidBefore = SshCertificate.DateOf(certificate.ValidBefore),
@@ -120,7 +120,7 @@ internal static class SshHostKeyScanner
         };
     }
 
-    private static async Task<SshHostKey> AskAsync(
+    private static async Task<SshHostKey> QueryAsync(
         ResolvedSshTarget target, SshJumps jumps, Action<ConnectionInfo> offer, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

@@ -286,7 +286,7 @@ internal sealed class SshDirectChannel : Stream
         Send(new ChannelWindowAdjustMessage(_peer, (uint)bytes));
     }
 
-    private int TakeWindow(int wanted)
+    private int TakeWindow(int desired)
     {
         lock (_lock)
         {
@@ -295,7 +295,7 @@ internal sealed class SshDirectChannel : Stream
                 Monitor.Wait(_lock);
             }
 
-            int size = _isOver ? 0 : (int)Math.Min(Math.Min(wanted, _peerPacket), _peerWindow);
+            int size = _isOver ? 0 : (int)Math.Min(Math.Min(desired, _peerPacket), _peerWindow);
             _peerWindow -= size;
             return size;
         }

@@ -23,13 +23,13 @@ internal sealed class SshRoute : IAsyncDisposable
         _carrying = CarryAsync();
     }
 
-    public SshDoor Door { get; } = new();
+    public LoopbackProxy Proxy { get; } = new();
 
     public static ConnectionInfo Connect(ResolvedSshTarget target, SshRoute? route, params AuthenticationMethod[] authentication)
     {
         (string host, int port, string user) = (target.HostName, target.Port, target.UserName);
-        ConnectionInfo connection = route?.Door is { } door
-            ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", door.Port, SshDoor.UserName, door.Password, authentication)
+        ConnectionInfo connection = route?.Proxy is { } door
+            ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", door.Port, LoopbackProxy.UserName, door.Password, authentication)
             : new(host, port, user, authentication);
         connection.Timeout = target.ConnectTimeout;
         connection.RetryAttempts = 1;
@@ -39,7 +39,7 @@ internal sealed class SshRoute : IAsyncDisposable
     /// <summary>Closes the way and gives the jump host's connection back. Never throws.</summary>
     public async ValueTask DisposeAsync()
     {
-        Door.Dispose();
+        Proxy.Dispose();
         await _host.DisposeAsync();
         await _carrying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _hop.DisposeAsync();
@@ -48,7 +48,7 @@ internal sealed class SshRoute : IAsyncDisposable
     // Carries bytes both ways until one side ends, then closes both.
     private async Task CarryAsync()
     {
-        using NetworkStream client = new(await Door.AdmitAsync(), ownsSocket: true);
+        using NetworkStream client = new(await Proxy.AdmitAsync(), ownsSocket: true);
 
         // On a thread of its own: sending blocks when the host takes no more.
         Task sending = Blocking.Run(() => client.CopyTo(_host));

@@ -29,7 +29,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
 
     /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: no answer, or nonsense.</exception>
     public Task<IReadOnlyList<SshAgentIdentity>> ListAsync(CancellationToken cancellationToken) =>
-        AskAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
+        QueryAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
 
     /// <param name="blob">The key or certificate, as the agent listed it.</param>
     /// <param name="algorithm">The signature's algorithm, such as <c>rsa-sha2-512</c>.</param>
@@ -39,10 +39,10 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
     {
         byte flags = algorithm switch { SshAlgorithms.RsaSha256 => 2, SshAlgorithms.RsaSha512 => 4, _ => 0 };
         byte[] question = SshAgentMessages.Sign(blob.Span, data, flags);
-        return AskAsync(question, answer => SshAgentMessages.Signature(answer.Span, algorithm), _signTime, cancellationToken);
+        return QueryAsync(question, answer => SshAgentMessages.Signature(answer.Span, algorithm), _signTime, cancellationToken);
     }
 
-    private async Task<T> AskAsync<T>(
+    private async Task<T> QueryAsync<T>(
         byte[] message, Func<ReadOnlyMemory<byte>, T> read, TimeSpan time, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -28,10 +28,10 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
     /// <returns>The file: it can sign, or has a problem: <c>SshPassphraseWrong</c>, <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file => file is { CanSign: false, Problem: null }
-            ? AskAsync(file, cancellationToken)
+            ? PromptAsync(file, cancellationToken)
             : Task.FromResult(file!), cancellationToken);
 
-    private async Task<SshIdentityFile> AskAsync(SshIdentityFile file, CancellationToken cancellationToken)
+    private async Task<SshIdentityFile> PromptAsync(SshIdentityFile file, CancellationToken cancellationToken)
     {
         SshIdentityFile last = file;
         for (int question = 0; question < MaximumQuestions; question++)

@@ -30,7 +30,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         }
 
         List<(string, SshCertificate)> certificates = Certificates(skipped);
-        await AskAgentAsync(cancellationToken);
+        await QueryAgentAsync(cancellationToken);
         SshSigner AgentSigner(SshAgentIdentity identity) => new SshAgentSigner(_agent!, identity.Listed, cancellationToken);
         SshCandidates ordered = SshCandidates.Order(files, certificates, _held!, AgentSigner, target.IdentitiesOnly, now);
         skipped.AddRange([.. ordered.Skipped, .. _failed]);
@@ -82,7 +82,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
     }
 
     // Once: an agent that hung or refused is not waited for again.
-    private async Task AskAgentAsync(CancellationToken cancellationToken)
+    private async Task QueryAgentAsync(CancellationToken cancellationToken)
     {
         if (_held is not null)
         {

@@ -87,17 +87,17 @@ internal sealed class SshChannelGuard : IDisposable
         Command.Dispose();
     }
 
-    private int TakeWindow(int wanted)
+    private int TakeWindow(int desired)
     {
         const int Packet = 32 << 10;
         lock (_windowLock)
         {
-            while (wanted > 0 && _window == 0 && !_isClosed)
+            while (desired > 0 && _window == 0 && !_isClosed)
             {
                 Monitor.Wait(_windowLock);
             }
 
-            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(wanted, Packet), _window);
+            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(desired, Packet), _window);
             _window -= size;
             return size;
         }

@@ -32,7 +32,7 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         string Field(string name) => Regex.Match(shown, name + ": (.*)").Groups[1].Value;
         Assert.Contains(certificate.Type + " host certificate", shown, StringComparison.Ordinal);
         Assert.Contains(certificate.Key.Fingerprint, Field("Public key"), StringComparison.Ordinal);
-        Assert.Contains($"{certificate.Authority.Fingerprint} (using {certificate.SignatureAlgorithm})", Field("Signing CA"), StringComparison.Ordinal);
+        Assert.Contains($"{certificate.Ca.Fingerprint} (using {certificate.SignatureAlgorithm})", Field("Signing CA"), StringComparison.Ordinal);
         Assert.Equal($"\"{certificate.KeyId}\"", Field("Key ID"));
         Assert.Equal(certificate.Serial.ToString(CultureInfo.InvariantCulture), Field("Serial"));
         Assert.Equal(["etcd-0", "*.example.com"], certificate.Principals);
@@ -89,8 +89,8 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
 
         check.Counts(certificate);
 
-        Assert.Equal(problem?.Replace("%fp", certificate.Authority.Fingerprint, StringComparison.Ordinal), check.Problem);
-        Assert.Equal(text.Contains("@revoked", StringComparison.Ordinal) ? HostKeyStatus.Revoked : check.Authority.Status, check.Authority.Status);
+        Assert.Equal(problem?.Replace("%fp", certificate.Ca.Fingerprint, StringComparison.Ordinal), check.Problem);
+        Assert.Equal(text.Contains("@revoked", StringComparison.Ordinal) ? HostKeyStatus.Revoked : check.Ca.Status, check.Ca.Status);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class SshCertificateTests : IDisposable
         Assert.Equal(["root", "ubuntu"], certificate.Principals);
         Assert.Equal(["force-command", "source-address"], certificate.CriticalOptions);
         Assert.Equal(TestKeys.Fingerprint(Path.Combine(_folder.FullName, "key.pub")), certificate.Key.Fingerprint);
-        Assert.Equal(TestKeys.Fingerprint(Path.Combine(_folder.FullName, "ca.pub")), certificate.Authority.Fingerprint);
+        Assert.Equal(TestKeys.Fingerprint(Path.Combine(_folder.FullName, "ca.pub")), certificate.Ca.Fingerprint);
     }
 
     [Theory]

@@ -77,7 +77,7 @@ public sealed class SshdLimitTests
         using TcpClient other = new("127.0.0.1", sshd.Port);
         await HangGuard.UntilAsync(() => one.Available > 0 && other.Available > 0);
         int pauses = 0;
-        PatientSshConnector connector = new(new SshNetConnector(), (_, token) =>
+        RetryingSshConnector connector = new(new SshNetConnector(), (_, token) =>
         {
             if (++pauses == 3)
             {
@@ -90,7 +90,7 @@ public sealed class SshdLimitTests
         await using ISshTransport transport = await connector.ConnectAsync(sshd.Target(), Token);
 
         Assert.True(transport.IsOpen);
-        Assert.InRange(pauses, 3, PatientSshConnector.MaximumAttempts - 1);
+        Assert.InRange(pauses, 3, RetryingSshConnector.MaximumAttempts - 1);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class SshdLimitTests
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 2:50:3");
         ResolvedSshTarget target = sshd.Target();
 
-        ISshTransport[] transports = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => new PatientSshConnector(new SshNetConnector()).ConnectAsync(target, Token)));
+        ISshTransport[] transports = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => new RetryingSshConnector(new SshNetConnector()).ConnectAsync(target, Token)));
 
         Assert.All(transports, transport => Assert.True(transport.IsOpen));
         await Task.WhenAll(transports.Select(transport => transport.DisposeAsync().AsTask()));
@@ -112,7 +112,7 @@ public sealed class SshdLimitTests
         using TcpClient occupying = new("127.0.0.1", sshd.Port);
         await HangGuard.UntilAsync(() => occupying.Available > 0);
         List<TimeSpan> pauses = [];
-        PatientSshConnector connector = new(new SshNetConnector(), (pause, _) =>
+        RetryingSshConnector connector = new(new SshNetConnector(), (pause, _) =>
         {
             pauses.Add(pause);
             return Task.CompletedTask;
@@ -122,8 +122,8 @@ public sealed class SshdLimitTests
 
         Assert.Equal("SshHungUp", error.ErrorId);
         Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{sshd.Port}"), error.Message, StringComparison.Ordinal);
-        Assert.Equal(PatientSshConnector.MaximumAttempts - 1, pauses.Count);
-        Assert.All(pauses, pause => Assert.InRange(pause, TimeSpan.FromMilliseconds(50), PatientSshConnector.MaximumPause));
+        Assert.Equal(RetryingSshConnector.MaximumAttempts - 1, pauses.Count);
+        Assert.All(pauses, pause => Assert.InRange(pause, TimeSpan.FromMilliseconds(50), RetryingSshConnector.MaximumPause));
         Assert.InRange(pauses.Sum(pause => pause.TotalSeconds), 6, 20);
     }
 
@@ -167,7 +167,7 @@ public sealed class SshdLimitTests
         ResolvedSshTarget target = new("127.0.0.1", peer.Port, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, HangGuard.Limit);
         List<TimeSpan> pauses = [];
         TestLog log = new();
-        PatientSshConnector connector = new(
+        RetryingSshConnector connector = new(
             new SshNetConnector(),
             (pause, _) =>
             {
@@ -192,7 +192,7 @@ public sealed class SshdLimitTests
     {
         int attempts = 0;
         ResolvedSshTarget target = new("10.0.0.6", 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30));
-        PatientSshConnector connector = new(
+        RetryingSshConnector connector = new(
             new FakeSshConnector(_ =>
             {
                 attempts++;

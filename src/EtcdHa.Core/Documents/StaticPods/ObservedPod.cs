@@ -1,0 +1,90 @@
+using System.Globalization;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+using static EtcdHa.Core.Documents.StaticPods.ManifestDifference;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>What a manifest of etcd says, whoever wrote it.</summary>
+/// <param name="Image">The whole image; null: it names none.</param>
+/// <param name="Flags">The flags of its command in their order, without dashes. Paths are host paths.</param>
+/// <param name="Environment">Its variables. Paths are host paths.</param>
+/// <param name="HealthCheckTimeout">How long its startup probe may fail; null: it has none that is kubeadm's.</param>
+internal sealed record ObservedPod(
+    string? Image, IReadOnlyList<EtcdNameValue> Flags, IReadOnlyList<EtcdEnvironmentVariable> Environment, TimeSpan? HealthCheckTimeout)
+{
+    private const string ProbePeriod = "10";
+
+    /// <summary>Translates its container paths to host paths.</summary>
+    public required PodVolumes Volumes { get; init; }
+
+    /// <summary>The words of its command, with the script of a shell wrapper split into words.</summary>
+    private string[] Words { get; init; } = [];
+
+    /// <summary>Its variables as <c>NAME=value</c>, with container paths.</summary>
+    private string[] Variables { get; init; } = [];
+
+    /// <summary>The host path of etcd's configuration file; null when the pod names none.</summary>
+    public string? ConfigFile => Flags.LastOrDefault(f => f.Name == EtcdCommandLine.ConfigFile)?.Value
+        ?? Environment.LastOrDefault(v => ArgumentRules.FlagOf(v.Name) == EtcdCommandLine.ConfigFile)?.Value;
+
+    /// <summary>True when its command or its environment turns on <c>--force-new-cluster</c>.</summary>
+    public bool ForcesNewCluster => EtcdCommandLine.ForcesNewClusterIn(Words) || EtcdCommandLine.Read([], Variables, []).ForcesNewCluster;
+
+    /// <returns>Null when it is no manifest of a pod with a command.</returns>
+    public static ObservedPod? Read(string manifest)
+    {
+        if (CommandOf(manifest) is not { } command)
+        {
+            return null;
+        }
+
+        YamlTree? spec = Field(YamlTree.Parse(manifest), "spec");
+        YamlTree container = Items(spec, "containers")[0];
+        YamlTree? probe = Field(container, "startupProbe");
+        bool isKubeadms = Text(probe, "periodSeconds") == ProbePeriod;
+        var volumes = new PodVolumes(spec, container);
+        string[] words = Unwrap(command);
+        EtcdEnvironmentVariable[] variables =
+        [
+            .. Items(container, "env").Select(Variable),
+            .. words.Select(w => w.Split('=', 2)).Where(w => w.Length == 2 && ArgumentRules.FlagOf(w[0]) is not null)
+                .Select(w => new EtcdEnvironmentVariable(w[0], w[1])),
+        ];
+        return new(
+            Text(container, "image"),
+            [.. EtcdCommandLine.Flags(words).Select(f => new EtcdNameValue(f.Name, volumes.Resolve(f.Name, f.Value)))],
+            [.. variables.Select(v => v with { Value = volumes.Resolve(ArgumentRules.FlagOf(v.Name) ?? "", v.Value) })],
+            isKubeadms && int.TryParse(Text(probe, "failureThreshold"), CultureInfo.InvariantCulture, out int failures)
+                ? failures * TimeSpan.FromSeconds(10) : null)
+        {
+            Volumes = volumes,
+            Words = words,
+
+            // Of two variables with one name, the last one counts.
+            Variables = [.. Enumerable.Reverse(variables).Select(v => $"{v.Name}={v.Value}")],
+        };
+    }
+
+    /// <summary>The settings that etcd gets from this pod. Paths are host paths.</summary>
+    /// <param name="configLines">The lines of <see cref="ConfigFile"/>.</param>
+    public EtcdCommandLine Settings(IEnumerable<string> configLines) => EtcdCommandLine.Read(Words, Variables, configLines).OnHost(Volumes);
+
+    // In "sh -c 'exec etcd --name=a'", etcd's flags are inside one argument, and the shell's own options are not etcd's.
+    private static string[] Unwrap(IReadOnlyList<string> command)
+    {
+        int shell = command.TakeWhile(word => word[(word.LastIndexOf('/') + 1)..] is not ("sh" or "bash" or "dash" or "ash")).Count();
+        return shell == command.Count ? [.. command] :
+        [
+            .. command.Skip(shell + 1).SkipWhile(word => word.StartsWith('-'))
+                .SelectMany(script => script.Split('\n')).Where(line => !line.TrimStart().StartsWith('#'))
+                .SelectMany(line => string.Concat(line.Split('"', '\'', '\\'))
+                    .Split([' ', '\t', ';', '&', '|'], StringSplitOptions.RemoveEmptyEntries)),
+        ];
+    }
+
+    private static EtcdEnvironmentVariable Variable(YamlTree variable) => new(Text(variable, "name") ?? "", Text(variable, "value") ?? "")
+    {
+        FieldPath = Text(Field(Field(variable, "valueFrom"), "fieldRef"), "fieldPath"),
+    };
+}

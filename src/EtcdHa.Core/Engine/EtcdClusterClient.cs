@@ -1,0 +1,129 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>Asks with the healthcheck client's certificate, of the staging folder or else of a member's host.</summary>
+/// <param name="hosts">Null: the staging folder's certificate or none.</param>
+/// <param name="stagingPath">The staging folder, absolute. It is read at the first question: before a run it may hold nothing.</param>
+internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, string stagingPath, TimeSpan commandTimeout)
+    : IEtcdClusterClient, IAsyncDisposable
+{
+    private readonly SemaphoreSlim _reading = new(1);
+    private EtcdAccess? _access;
+
+    public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        EtcdAccess access = await AccessAsync(topology, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> rows = await probe.CheckAllAsync(topology, access, cancellationToken);
+        return [.. rows.Select(row => row with { StagingPath = stagingPath })];
+    }
+
+    public async Task<EtcdEndpointHealth> CheckAsync(
+        EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken)
+        => await probe.CheckAsync(topology, listed, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    public async Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(
+        EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await probe.ListMembersAsync(topology, member, await AccessAsync(topology, cancellationToken), cancellationToken);
+        }
+        catch (Exception e) when (e is EtcdClusterException or EtcdSshException)
+        {
+            return null;
+        }
+    }
+
+    public async Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken)
+        => await probe.MoveLeaderAsync(topology, leader, targetId, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    public async Task ChangeMembersAsync(
+        EtcdTopology topology, EtcdMember endpoint, MemberChange change, CancellationToken cancellationToken)
+        => await probe.ChangeMembersAsync(topology, endpoint, change, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    public async Task<EtcdDataHash> HashAsync(
+        EtcdTopology topology, EtcdMember member, long revision, CancellationToken cancellationToken)
+        => await probe.HashAsync(topology, member, revision, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    public async Task<string?> ClusterVersionAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+        => await probe.ClusterVersionAsync(topology, member, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    public async Task SaveSnapshotAsync(
+        EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken)
+        => await probe.SaveSnapshotAsync(
+            topology, member, destination, progress, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    public async Task<T> CallAsync<T>(
+        EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
+        => await probe.CallAsync(topology, member, call, await AccessAsync(topology, cancellationToken), cancellationToken);
+
+    /// <summary>When the first certificate ends of the CA and of those that the members show each other. What they show clients is in their
+    /// health.</summary>
+    /// <param name="patience">Those that were not shown when it ends are left out.</param>
+    public async Task<DateTimeOffset?> FirstCertificateEndAsync(EtcdTopology topology, CancellationToken patience)
+    {
+        EtcdAccess access = await AccessAsync(topology, patience);
+        DateTimeOffset?[] peers = await Task.WhenAll(
+            topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, access, patience)));
+        return peers.Append(access.Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime())).Min();
+    }
+
+    /// <summary>The members that were started with the flag <c>--force-new-cluster</c>. No host is logged in to for this.</summary>
+    /// <param name="patience">Members that have not answered when it is cancelled are left out.</param>
+    public async Task<IReadOnlyList<EtcdMember>> ForcingNewClusterAsync(EtcdTopology topology, CancellationToken patience)
+    {
+        EtcdAccess access = await AccessAsync(topology, patience);
+        IReadOnlyList<string>[] arguments =
+            await Task.WhenAll(topology.Members.Select(member => probe.ArgumentsAsync(topology, member, access, patience)));
+        return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
+    }
+
+    /// <summary>The next question reads the certificates anew: they were replaced. Nobody asks meanwhile.</summary>
+    public void Forget()
+    {
+        _access?.Credentials.Dispose();
+        _access = null;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Forget();
+        _reading.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private async Task<EtcdAccess> AccessAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        await _reading.WaitAsync(cancellationToken);
+        try
+        {
+            return _access ??= new EtcdAccess(await ReadAsync(topology, cancellationToken), commandTimeout);
+        }
+        finally
+        {
+            _reading.Release();
+        }
+    }
+
+    private async Task<EtcdClientCredentials> ReadAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return ClientCertificateFiles.Read(stagingPath, topology, topology.Members[0], EtcdClientIdentity.Healthcheck);
+        }
+        catch (EtcdCertificateException e) when (e.ErrorId == "ClientCertificateMissing")
+        {
+            if (hosts is not null && await HostCredentials.FindAsync(hosts, topology, cancellationToken) is { } found)
+            {
+                return found;
+            }
+
+            throw;
+        }
+    }
+}

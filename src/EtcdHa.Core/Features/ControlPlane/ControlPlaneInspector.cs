@@ -1,0 +1,75 @@
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>Looks which endpoints of etcd a control plane's host was told of, and compares them with the topology's members.</summary>
+internal static class ControlPlaneInspector
+{
+    // A name or 127.0.0.1 on a member's own host stands for that member.
+    private const string Script = """
+        addresses_of() {
+            for address in $(getent ahosts "$1" 2>/dev/null | cut -d' ' -f1 | sort -u); do
+                printf 'address|%s|%s\n' "$1" "$address"
+                case $address in 127.* | ::1) for each in $own; do printf 'address|%s|%s\n' "$1" "$each"; done ;; esac
+            done
+        }
+        own=
+        own() { case $(ip -o route get "$1" 2>/dev/null) in local*) own="$own $1" ;; esac; }
+
+        """;
+
+    /// <summary>What its API server's manifest names, and a running API server that was started with something else.</summary>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
+    public static async Task<(HostApiServer Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> OfApiServerAsync(
+        HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+        if (server.Manifest is not { Servers: var told })
+        {
+            throw new EtcdHostException("ApiServerNotFound", session.HostName, HostApiServer.Path) { Subject = session.HostName };
+        }
+
+        IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(told))];
+        ILookup<string, string> addresses =
+            await AddressesAsync(session, topology, [.. told, .. running.SelectMany(s => s)], cancellationToken);
+        EtcdExternalEndpoint row = Row(topology, session.HostName, EtcdExternalSource.Manifest);
+        return (server,
+        [
+            .. ExternalEndpoints.Compare(row, told, addresses),
+            .. running.SelectMany(s => ExternalEndpoints.Compare(row with { Source = EtcdExternalSource.Process }, s, addresses)),
+        ]);
+    }
+
+    /// <summary>Whether the manifest in the result of <see cref="OfApiServerAsync"/> names at least one member.</summary>
+    public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
+        r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
+
+    /// <summary>What kubeadm's configuration names.</summary>
+    /// <param name="source">What it is called in errors.</param>
+    /// <exception cref="EtcdTopologyException">As <see cref="ObservedExternalEtcd.Read"/>.</exception>
+    public static async Task<IReadOnlyList<EtcdExternalEndpoint>> OfKubeadmAsync(
+        HostSession session, EtcdTopology topology, string text, string source, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> told = ObservedExternalEtcd.Read(text, source).Endpoints;
+        return ExternalEndpoints.Compare(
+            Row(topology, session.HostName, EtcdExternalSource.KubeadmConfig), told,
+            await AddressesAsync(session, topology, told, cancellationToken));
+    }
+
+    private static EtcdExternalEndpoint Row(EtcdTopology topology, string host, EtcdExternalSource source)
+        => new() { Topology = topology, HostName = host, Source = source, Endpoint = "" };
+
+    private static async Task<ILookup<string, string>> AddressesAsync(
+        HostSession session, EtcdTopology topology, IEnumerable<string> endpoints, CancellationToken cancellationToken)
+    {
+        string script = Script
+            + string.Concat(topology.Members.Select(m => $"own {PosixShell.Quote(m.Address)}\n"))
+            + string.Concat(endpoints.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct()
+                .Select(host => $"addresses_of {PosixShell.Quote(host)}\n"));
+        var query = new HostQuery<ILookup<string, string>>(script, answer => answer.Rows("address", 2).ToLookup(a => a[0], a => a[1]));
+        return await session.QueryAsync(query, cancellationToken);
+    }
+}

@@ -1,0 +1,127 @@
+using System.Buffers.Text;
+using System.Text;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>A host on which some cluster's member runs, looked at before there is a topology.</summary>
+/// <param name="Manifest">The text of its manifest.</param>
+/// <param name="Settings">What its etcd runs with, or would. Paths are host paths.</param>
+/// <param name="KubeadmConfig">The kubeadm configuration in the SSH user's home; null: none.</param>
+/// <param name="KubeletVersion">What <c>kubelet --version</c> says; null: nothing.</param>
+internal sealed record ObservedHost(
+    string HostName, string Manifest, EtcdCommandLine Settings, string? KubeadmConfig, string? KubeletVersion)
+{
+    private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
+
+    // An etcd that no kubelet starts is in a unit of its own. API servers ask another host's etcd by its address.
+    private const string Script = """
+        for process in /proc/[0-9]*; do
+            { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
+            printf 'unit|%s|%s\n' "${process#/proc/}" \
+                "$(sed -n 's,^.*/\([^/]*\.service\)$,\1,p' "$process/cgroup" 2>/dev/null | head -n 1)"
+        done
+        if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ] && [ -e /etc/kubernetes/kubelet.conf ]; then
+            echo 'control-plane|/etc/kubernetes/kubelet.conf'
+        fi
+        sed -n "s/^ *- *[\"']*--etcd-servers=\([^\"' ]*\).*/etcd-servers|\1/p" \
+            /etc/kubernetes/manifests/kube-apiserver.yaml 2>/dev/null || :
+
+        """;
+
+    // Certificates as they are, byte for byte; a key in the same file stays there.
+    private const string CertificateFunction = """
+        certificate_text() {
+            printf 'certificate|%s\n' "$({
+                if grep -q 'PRIVATE KEY' "$1"; then sed '/PRIVATE KEY/,/PRIVATE KEY/d' "$1"; else cat "$1"; fi
+            } 2>/dev/null | base64 -w0)"
+        }
+
+        """;
+
+    /// <summary>The additional settings in its KubeletConfiguration at the default path, as JSON; null: none.</summary>
+    public string? KubeletSetting { get; init; }
+
+    /// <summary>True when the member has <c>--force-new-cluster</c>.</summary>
+    public bool ForcesNewCluster { get; init; }
+
+    /// <summary>The member's certificates and keys, where its etcd was told they are.</summary>
+    public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
+        EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
+
+    /// <summary>Where clients reach the etcd on the host itself.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdWithoutTls</c>.</exception>
+    public MemberUrl ClientUrl
+    {
+        get
+        {
+            string urls = Settings["listen-client-urls"] ?? "http://localhost:2379";
+            MemberUrl url = urls.Split(',').Select(u => MemberUrl.Parse(u.Trim())).FirstOrDefault(u => u?.Scheme == "https")
+                ?? throw new EtcdHostException("EtcdWithoutTls", HostName, urls) { Subject = HostName };
+            return url with { Host = url.Host switch { "0.0.0.0" or "localhost" => "127.0.0.1", "::" => "::1", var host => host } };
+        }
+    }
+
+    /// <exception cref="EtcdHostException"><c>EtcdNotFound</c>, <c>EtcdNotStaticPod</c>, <c>EtcdStacked</c>: there is no etcd, or one that
+    /// others look after.</exception>
+    public static async Task<ObservedHost> AtAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(Unknown);
+        HostQuery<IReadOnlyDictionary<string, string>> texts =
+            MemberFacts.TextsOf([MemberSteps.ManifestPath, MemberSteps.KubeadmConfigPath, KubeletOptions.DefaultConfigPath]);
+        HostAnswer answer = await session.QueryAsync([processes, texts, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
+        IReadOnlyList<EtcdProcess> running = answer.Of(processes);
+        if (!answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
+        {
+            throw running is [{ } other, ..]
+                ? Refused("EtcdNotStaticPod", other, UnitOf(other), MemberSteps.ManifestPath)
+                : Refused("EtcdNotFound", MemberSteps.ManifestPath);
+        }
+
+        string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
+            ? "--etcd-servers=" + servers
+            : answer.Of(KubeletFacts.Query).Kubeconfig ?? answer.Value("control-plane");
+        if (evidence is not null)
+        {
+            throw Refused("EtcdStacked", evidence);
+        }
+
+        ObservedPod? pod = ObservedPod.Read(manifest);
+        EtcdProcess own = running.FirstOrDefault(p => p.Settings["name"] == pod?.Settings([])["name"])
+            ?? (running is [{ } any, ..] ? any : throw Refused("EtcdNotFound", MemberSteps.ManifestPath));
+        return new(
+            session.HostName, manifest, pod is null ? own.Settings : own.Settings.OnHost(pod.Volumes),
+            answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
+        {
+            ForcesNewCluster = pod?.ForcesNewCluster == true || own.Settings.ForcesNewCluster,
+            KubeletSetting = answer.Of(texts).TryGetValue(KubeletOptions.DefaultConfigPath, out string? kubelet)
+                ? KubeletFields.SettingsIn(kubelet) : null,
+        };
+
+        string UnitOf(EtcdProcess process)
+            => answer.Rows("unit", 2).FirstOrDefault(u => u[0] == $"{process.Id}") is [_, { Length: > 0 } unit] ? unit : "another program";
+
+        EtcdHostException Refused(string id, params object[] what) => new(id, [session.HostName, .. what]) { Subject = session.HostName };
+    }
+
+    /// <summary>The texts of the certificates by kubeadm's names, the CA's among them; what is not there is left out.</summary>
+    public async Task<IReadOnlyDictionary<string, string>> CertificatesAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<CertificateFile> files = CertificateFiles;
+        var query = new HostQuery<string[]>(
+            CertificateFunction + string.Concat(files.Select(f => $"certificate_text {PosixShell.Quote(f.Path)}\n")),
+            answer => answer.Values("certificate") is { } told && told.Length == files.Count && told.All(t => Base64.IsValid(t))
+                ? told : throw answer.Unreadable());
+        return files.Zip(await session.QueryAsync(query, cancellationToken)).Where(f => f.Second.Length > 0).DistinctBy(f => f.First.Name)
+            .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
+    }
+
+    private static bool IsLoopback(string url) => MemberUrl.Parse(url)?.Host is "127.0.0.1" or "::1" or "localhost";
+}

@@ -1,0 +1,16 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>What the staging folder holds for a member's host.</summary>
+internal static class StagedHostFiles
+{
+    /// <summary>True for the host that gets the CA key.</summary>
+    public static bool IncludesCaKey(this MemberTarget target)
+        => StagedMember.GetsCaKey(target.StagingPath, target.Topology, target.Member);
+
+    public static ExpectedFiles Expected(this MemberTarget target)
+        => StagedMember.Expect(target.StagingPath, target.Topology, target.Member);
+}

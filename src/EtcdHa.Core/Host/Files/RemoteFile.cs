@@ -1,0 +1,84 @@
+using System.Globalization;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Files;
+
+/// <summary>A snapshot that is brought to hosts or from them in pieces, wherever it lies: it may be larger than memory.</summary>
+/// <param name="Sha256">Of all its bytes, in lower-case hex.</param>
+/// <param name="ReadAsync">Reads so many bytes from an offset on; fewer at its end.</param>
+internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, CancellationToken, Task<ReadOnlyMemory<byte>>> ReadAsync)
+{
+    private const int PieceLength = 8 << 20;
+
+    private static readonly TimeSpan PieceTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(10);
+
+    /// <summary>A file of this machine.</summary>
+    /// <param name="file">Stays open.</param>
+    public static RemoteFile Of(FileStream file, string sha256) => new(file.Length, sha256, async (offset, length, token) =>
+    {
+        byte[] piece = new byte[Math.Min(length, file.Length - offset)];
+        int count = await RandomAccess.ReadAsync(file.SafeFileHandle, piece, offset, token);
+        return piece.AsMemory(0, count);
+    });
+
+    /// <summary>A file of a host, which nothing writes to any more.</summary>
+    public static async Task<RemoteFile> OfAsync(HostSession session, string path, CancellationToken cancellationToken)
+    {
+        RemoteFile file = await WithoutSumAsync(session, path, cancellationToken);
+        string script = $"sha256sum < {PosixShell.Quote(path)}\n";
+        RemoteOutput answer = await session.RunAsync("read the member's data", script, HashTime, cancellationToken, repeatable: true);
+        return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? file with { Sha256 = sum[..64] } : throw answer.Answer.Unreadable();
+    }
+
+    /// <summary>A file of a host of which only pieces are wanted; <see cref="Sha256"/> is empty.</summary>
+    public static async Task<RemoteFile> WithoutSumAsync(HostSession session, string path, CancellationToken cancellationToken)
+    {
+        string file = PosixShell.Quote(path);
+        string script = $"stat -L -c %s -- {file}\n";
+        RemoteOutput answer = await session.RunAsync("read the member's data", script, PieceTime, cancellationToken, repeatable: true);
+        return long.TryParse(answer.ThrowIfFailed().Text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out long length)
+            ? new(length, "", ReadAsync)
+            : throw answer.Answer.Unreadable();
+
+        async Task<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken token)
+        {
+            string read = string.Create(CultureInfo.InvariantCulture, $"tail -c +{offset + 1} -- {file} | head -c {length}\n");
+            RemoteOutput piece = await session.RunAsync("read the member's data", read, HashTime, token, repeatable: true);
+            return piece.ThrowIfFailed().Output;
+        }
+    }
+
+    /// <summary>Writes it to a file of this machine.</summary>
+    /// <param name="progress">Told the bytes that are there.</param>
+    public async Task DownloadAsync(Stream file, Action<long> progress, CancellationToken cancellationToken)
+    {
+        for (long offset = 0; offset < Length; offset += PieceLength)
+        {
+            progress(offset);
+            await file.WriteAsync(await ReadAsync(offset, PieceLength, cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Brings it to a host.</summary>
+    /// <param name="path">Where to, quoted for a shell.</param>
+    /// <param name="progress">Told the bytes that are there.</param>
+    public async Task UploadAsync(HostSession session, string path, Action<long>? progress, CancellationToken cancellationToken)
+    {
+        for (long offset = 0; offset < Length; offset += PieceLength)
+        {
+            ReadOnlyMemory<byte> piece = await ReadAsync(offset, PieceLength, cancellationToken);
+
+            // Not by `input`: a shell reads its lines byte by byte, which takes longer than the way here.
+            string append = string.Create(CultureInfo.InvariantCulture, $"""
+                truncate -s {offset} -- {path}
+                head -c {RemoteShellProtocol.EncodedLength(piece.Length)} <&3 | base64 -d >> {path}
+
+                """).ReplaceLineEndings("\n");
+            RemoteOutput answer = await session.RunAsync(
+                "bring the snapshot", append, PieceTime, cancellationToken, repeatable: true, piece);
+            answer.ThrowIfNotWritten();
+            progress?.Invoke(offset + piece.Length);
+        }
+    }
+}

@@ -1,0 +1,382 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Maintenance;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Tests.Cluster.Quorum;
+
+/// <summary>The door to etcds that run, on three hosts of this machine's own shell.</summary>
+[Integration]
+public sealed class QuorumGuardTests
+{
+    private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
+
+    // What a restart of the kubelet is to the quorum guard.
+    private static readonly StepChange KubeletRestart =
+        new(new UnitStep(MemberSteps.KubeletUnit, [], ""), MemberSteps.KubeletUnit, null, EtcdChange.Restarted, "configuration changed");
+
+    private readonly List<string> _warnings = [];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task F02_A_member_list_that_changed_during_a_restart_is_a_failure()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth();
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => DisruptAsync(Guard(cluster, hosts, health), cluster.Member, () =>
+        {
+            health.Members = [Entry("0", "infra0", cluster.Member.PeerUrl(cluster.Topology))];
+            return Task.CompletedTask;
+        }));
+
+        Assert.Equal("EtcdMemberListChanged", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task The_old_manifest_comes_back_in_the_place_of_a_manifest_only()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        cluster.Host.Write(Authority, "damaged");
+        var health = new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" || cluster.Host.Read(Authority) == "damaged" };
+        HostSession session = await hosts.OpenAsync(cluster.Member, Token);
+        var watch = new QuorumGuardHook(Guard(cluster, hosts, health), session, TestHost.Site(cluster.Topology));
+        var step = new FileStep(Authority, "right"u8.ToArray(), HostStep.RootOwner, MemberSteps.FileMode, "/etc/kubernetes/pki") { Effect = StepEffect.ReplacesCa };
+        HostState state = await session.ObserveAsync([step], Token);
+
+        EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(
+            () => FilePlacement.PlaceAsync(session, StepComparer.Compare([step], state), state, new StepTools(OperationLog.Silent, watch), Token));
+
+        Assert.Equal(("EtcdNotBack", "right"), (error.ErrorId, cluster.Host.Read(Authority)));
+    }
+
+    [Theory]
+    [InlineData(1, null, true)]
+    [InlineData(2, null, false)]
+    [InlineData(1, "infra4", false)]
+    [InlineData(1, null, false, "infra3")]
+    public async Task A_leadership_that_was_handed_over_is_no_unrest_and_anything_beside_it_is(
+        uint terms, string? falls, bool isSteady, string? usurper = null)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(5);
+        await using ClusterHosts hosts = cluster.Connections();
+        cluster.Host.Unit();
+        ulong term = 1;
+        FakeHealth health = new()
+        {
+            Moves = to =>
+            {
+                term += terms;
+                return usurper ?? to;
+            },
+            Says = row => row with { RaftTerm = term },
+            IsHealthy = (_, member) => term == 1 || member.Name != falls,
+        };
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        QuorumGuardSettings settings = new() { Steady = TimeSpan.FromMilliseconds(200) };
+        QuorumGuard quorumGuard = new(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
+
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), KubeletRestart), Token);
+
+        Assert.Equal(isSteady, passage.View!.SteadyFor >= settings.Steady);
+    }
+
+    [Fact]
+    public async Task A_manifest_that_makes_the_same_pod_restarts_nothing()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        string wanted = cluster.Host.Read(MemberSteps.ManifestPath);
+        cluster.Host.Write(MemberSteps.ManifestPath, "# ours\n" + wanted.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal), "600");
+        HostSession session = await hosts.OpenAsync(cluster.Member, Token);
+        var watch = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.Site(cluster.Topology));
+        IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, wanted);
+        HostState state = await session.ObserveAsync(steps, Token);
+
+        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(OperationLog.Silent, watch), Token);
+
+        Assert.Equal(wanted, cluster.Host.Read(MemberSteps.ManifestPath));
+    }
+
+    [Fact]
+    public async Task A_restart_with_the_manifest_that_is_there_has_no_old_one_to_bring_back()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        bool isBack = true;
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1", IsHealthy = (_, m) => isBack || m.Name != "infra0" });
+        HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
+        var manifest = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(before.Manifest!), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
+        { Effect = StepEffect.RestartsEtcd };
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, before, new StepChange(manifest, manifest.Path, null, EtcdChange.Restarted, "asked for")), Token);
+        cluster.StartEtcd("infra0");
+        isBack = false;
+
+        EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => quorumGuard.WaitForRecoveryAsync(passage, Token));
+
+        Assert.Equal("EtcdNotBack", error.ErrorId);
+        Assert.Empty(_warnings);
+    }
+
+    // What etcdutl 3.5.32 says, and where the manifest waits meanwhile.
+    [Theory]
+    [InlineData("3.5.32-0", "detected custom content in v2store", "3.5.32-0")]
+    [InlineData("3.5.32-0", "detected custom v2 content in WAL records", "3.5.32-0")]
+    [InlineData("3.5.16-0", "detected custom v2 content in WAL records", "3.5.33-0")]
+    [InlineData("3.5.32-0", "detected custom v2 content in WAL records", null, "v2-deprecation=write-only-skip-check")]
+    public async Task What_clients_of_etcd_2_left_keeps_a_member_from_etcd_3_6(string now, string said, string? tool, params string[] arguments)
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        EtcdTopology topology = cluster.Topology with { KubernetesVersion = "v1.34.10", ImageTag = now };
+        string old = EtcdManifest.Write(topology, cluster.Member);
+        string wanted = EtcdManifest.Write(
+            topology with { ImageTag = now == "3.5.16-0" ? "3.5.33-0" : "3.6.14-0", ExtraArgs = [.. arguments.Select(a => new EtcdNameValue(a))] }, cluster.Member);
+        cluster.Host.Write(MemberSteps.ManifestPath, old, "600");
+        cluster.Host.Write(MemberSteps.StoppedManifestPath, "stale", "600");
+        string seen = cluster.Host.Root + "/seen";
+        cluster.Host.Install("podman", $"echo \"$@\" >> {seen}; case $* in *--help) ;; *) ls /etc/kubernetes >> {seen}; echo 'Error: {said}' >&2; exit 1 ;; esac");
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }, checksV2Store: true);
+        var step = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(wanted), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
+        { Effect = StepEffect.RestartsEtcd };
+        var change = new StepChange(step, step.Path, null, EtcdChange.Updated, "content differs") { Difference = StepDifference.Content };
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), change), Token);
+
+        if (tool is null)
+        {
+            await quorumGuard.CheckV2StoreAsync(passage, Token);
+            Assert.False(File.Exists(seen));
+            return;
+        }
+
+        Task kubelet = KubeletAsync();
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => quorumGuard.CheckV2StoreAsync(passage, Token));
+        await kubelet;
+
+        Assert.Equal(("EtcdV2StoreInUse", old), (error.ErrorId, cluster.Host.Read(MemberSteps.ManifestPath)));
+        Assert.Empty(_warnings);
+        string lines = await File.ReadAllTextAsync(seen, Token);
+        Assert.Contains($"etcd:{tool} ", lines, StringComparison.Ordinal);
+        Assert.Contains("\netcd.yaml.stopped\n", lines, StringComparison.Ordinal);
+
+        async Task KubeletAsync()
+        {
+            string manifest = cluster.Host[MemberSteps.ManifestPath];
+            while (File.Exists(manifest))
+            {
+                await Task.Delay(20, Token);
+            }
+
+            cluster.StopEtcd("infra0");
+            while (!File.Exists(manifest))
+            {
+                await Task.Delay(20, Token);
+            }
+
+            cluster.StartEtcd("infra0");
+        }
+    }
+
+    [Fact]
+    public async Task The_next_member_waits_until_the_cluster_has_been_steady_since_the_last_one()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth { Leader = "infra2" };
+        QuorumGuard quorumGuard = Guard(cluster, hosts, health, steady: TimeSpan.FromSeconds(3), clock: new QuestionClock(health));
+        List<(string Member, long At)> disturbed = [];
+
+        await RollAsync(quorumGuard, cluster, member => DisruptAsync(quorumGuard, member, () =>
+        {
+            disturbed.Add((member.Name, health.Questions));
+            return Task.CompletedTask;
+        }));
+
+        Assert.Equal(["infra0", "infra1", "infra2"], disturbed.Select(d => d.Member));
+        Assert.InRange(disturbed[1].At - disturbed[0].At, 4, long.MaxValue);
+    }
+
+    [Fact]
+    public async Task Members_that_serve_again_after_a_loss_are_disturbed_one_at_a_time()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { IsHealthy = (question, _) => question > 0 });
+        (int now, int most, int all) = (0, 0, 0);
+
+        await RollAsync(quorumGuard, cluster, member => DisruptAsync(quorumGuard, member, async () =>
+        {
+            most = Math.Max(most, Interlocked.Increment(ref now));
+            await Task.Delay(300, Token);
+            Interlocked.Decrement(ref now);
+            all++;
+        }));
+
+        Assert.Equal((1, 3), (most, all));
+        Assert.StartsWith("The cluster has lost its quorum", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_leader_that_leads_again_each_time_is_not_asked_for_ever()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra0", Moves = _ => "infra0" });
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => quorumGuard.WaitUntilSafeToStopAsync([cluster.Member], Token).WaitAsync(TimeSpan.FromSeconds(30), Token));
+
+        Assert.Equal("EtcdLeaderNotMoved", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task Fault46_A_member_that_does_not_take_the_leadership_is_passed_over()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth { Leader = "infra0", Moves = to => to == "infra1" ? null : to };
+
+        await Guard(cluster, hosts, health).WaitUntilSafeToStopAsync([cluster.Member], Token);
+
+        Assert.Equal("infra2", health.Leader);
+    }
+
+    // The topology has the addresses of two members the other way round: who is to be restarted is who runs there.
+    [Fact]
+    public async Task A_member_is_on_the_host_its_peers_reach_it_at_whatever_its_name()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        string[] names = ["infra1", "infra0", "infra2"];
+        var health = new FakeHealth
+        {
+            Leader = "infra2",
+            IsHealthy = (_, m) => m.Name != "infra1",
+            Members = [.. cluster.Topology.Members.Select((m, i) => Entry($"{i}", names[i], m.PeerUrl(cluster.Topology)))],
+        };
+
+        Assert.Equal((1, 2), Arithmetic(cluster, await Guard(cluster, hosts, health).ObserveAsync([cluster.Member], Token)));
+    }
+
+    [Fact]
+    public async Task A_member_that_does_not_answer_is_told_by_what_its_host_calls_it()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        cluster.StartEtcd("infra0", "--name=etcd-a");
+        var health = new FakeHealth
+        {
+            Leader = "infra2",
+            Answers = m => m.Name != "infra0",
+            IsHealthy = (_, m) => m.Name != "infra1",
+            Members = [.. "abc".Select((c, i) => Entry($"{i}", $"etcd-{c}", $"https://{c}.example.com:2380"))],
+        };
+
+        ClusterView view = await Guard(cluster, hosts, health).ObserveAsync([cluster.Member], Token);
+
+        Assert.Equal(EtcdMemberService.Unknown, view.Find(cluster.Member)?.Service);
+        Assert.Equal((1, 2), Arithmetic(cluster, view));
+        Assert.Equal(EtcdQuorumVerdict.Wait, QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, cluster.Member), view, TimeSpan.Zero).Verdict);
+    }
+
+    private static EtcdClusterMember Entry(string id, string name, string peerUrl) => new(id, name, [peerUrl], ["https://10.0.0.99:2379"], IsLearner: false);
+
+    [Fact]
+    public async Task Fault77_A_database_that_would_take_too_long_is_left_alone_and_the_offline_way_named()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth { Care = (_, _) => Task.Delay(100, Token) };
+        cluster["infra1"].Unit(active: "activating"); // its backup, too
+
+        (List<string> done, Dictionary<string, string> failed) = await DefragmentAsync(cluster, hosts, health);
+
+        // The leader would have been the last.
+        Assert.Equal(["infra1"], done);
+        Assert.Equal(["stop -- etcdha-backup.service", "start --no-block -- etcdha-backup.service"], cluster["infra1"].SystemctlCalls);
+        Assert.Equal(new() { ["infra2"] = "EtcdDefragmentationSlow", ["infra0"] = "MemberNotDisturbed" }, failed);
+    }
+
+    [Fact]
+    public async Task A_database_whose_copy_would_fill_the_disk_is_left_alone()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+
+        (List<string> done, Dictionary<string, string> failed) = await DefragmentAsync(cluster, hosts, new FakeHealth { DbSize = 1L << 60 });
+
+        Assert.Empty(done);
+        Assert.Equal("EtcdDefragmentationNoRoom", failed["infra1"]);
+    }
+
+    private async Task<(List<string> Done, Dictionary<string, string> Failed)> DefragmentAsync(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
+    {
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            Directory.CreateDirectory(cluster[member.Name][cluster.Topology.DataDirectory]);
+        }
+
+        var settings = new DefragmentationSettings { Pause = TimeSpan.Zero, LongestSilence = TimeSpan.FromMilliseconds(50) };
+        (List<string> done, Dictionary<string, string> failed) = ([], []);
+        var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId };
+        await new Defragmentation(cluster.Topology, hosts, Guard(cluster, hosts, health), settings, events, TimeProvider.System)
+            .RunAsync(cluster.Topology.Members, row => done.Add(row.Member.Name), Token);
+        return (done, failed);
+    }
+
+    private static (int Staying, int Quorum) Arithmetic(TestCluster cluster, ClusterView view)
+    {
+        EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, cluster.Member), view, TimeSpan.Zero);
+        return (decision.Staying, decision.Quorum);
+    }
+
+    private static async Task<TestCluster> RunningAsync()
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(3);
+        cluster.Topology = cluster.Topology with { InitialClusterToken = "token" };
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster[member.Name].Unit();
+            cluster[member.Name].Write(MemberSteps.ManifestPath, EtcdManifest.Write(cluster.Topology, member));
+            cluster.StartEtcd(member.Name);
+        }
+
+        return cluster;
+    }
+
+    private QuorumGuard Guard(
+        TestCluster cluster, ClusterHosts hosts, IEtcdClusterClient health, TimeSpan steady = default, bool checksV2Store = false, TimeProvider? clock = null)
+    {
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
+        var settings = new QuorumGuardSettings
+        {
+            Health = TimeSpan.FromSeconds(1),
+            Steady = steady,
+            Restart = TimeSpan.FromSeconds(checksV2Store ? 20 : 1),
+            Pause = TimeSpan.FromMilliseconds(50),
+            ChecksV2Store = checksV2Store,
+        };
+        return new QuorumGuard(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);
+    }
+
+    private static Task RollAsync(QuorumGuard quorumGuard, TestCluster cluster, Func<EtcdMember, Task> disturb) => quorumGuard.RollAsync(
+        cluster.Topology.Members, (member, _) => disturb(member), (member, error) => Assert.Fail($"{member}: {error}"), (_, _) => Assert.Fail("skipped"), Token);
+
+    private static async Task DisruptAsync(QuorumGuard quorumGuard, EtcdMember member, Func<Task> work)
+    {
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, await quorumGuard.ObserveHostAsync(member, Token), KubeletRestart), Token);
+        await work();
+        await quorumGuard.WaitForRecoveryAsync(passage, Token);
+    }
+}

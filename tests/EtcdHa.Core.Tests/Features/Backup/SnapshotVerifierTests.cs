@@ -1,0 +1,26 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Host;
+using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Transport.Ssh;
+
+namespace EtcdHa.Core.Tests.Features.Backup;
+
+public sealed class SnapshotVerifierTests
+{
+    [Fact]
+    public async Task No_host_is_asked_to_start_etcd_with_a_snapshot_that_only_etcds_root_could_ask_for()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        EtcdSnapshot snapshot = SnapshotVerifier.Read(Golden.PathOf("snapshots/3.5.30/snapshot.db"), token) with { IsAuthEnabled = true };
+        EtcdTopology topology = Samples.Page();
+        await using var hosts = new ClusterHosts(
+            new FakeSshConnector(_ => throw new InvalidOperationException("A host was asked.")), _ => TestHost.Target);
+
+        EtcdStagingException error = await Assert.ThrowsAsync<EtcdStagingException>(
+            () => SnapshotVerifier.BootAsync(hosts, topology, topology.Members[0], snapshot, RunEvents.Silent, token));
+
+        Assert.Equal("SnapshotAuthEnabled", error.ErrorId);
+    }
+}

@@ -1,0 +1,40 @@
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.ControlPlane;
+
+/// <summary>What a control plane's host tells of the etcd it uses, asked of a real shell.</summary>
+[Integration]
+public sealed class ControlPlaneInspectorTests
+{
+    [Fact]
+    public async Task Endpoints_are_compared_by_what_their_names_mean_on_the_host()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Install("getent", """[ "$1 $2" = 'ahosts etcd-b' ] && echo '10.0.0.7 STREAM etcd-b' || exec /usr/bin/getent $*""");
+        host.Write(HostApiServer.Path, ApiServerManifestTests.OfKubeadm.Replace("https://10.0.0.7", "https://etcd-b", StringComparison.Ordinal));
+
+        (HostApiServer server, IReadOnlyList<EtcdExternalEndpoint> rows) =
+            await ControlPlaneInspector.OfApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken);
+
+        Assert.Equal(["https://10.0.0.6:2379", "https://etcd-b:2379"], server.Manifest!.Servers);
+        Assert.Equal(
+            [("infra0", EtcdExternalState.Ok), ("infra1", EtcdExternalState.Ok), ("infra2", EtcdExternalState.Missing)],
+            rows.Where(r => r.Source == EtcdExternalSource.Manifest).Select(r => (r.EndpointOf!.Name, r.State)));
+    }
+
+    [Fact]
+    public async Task Without_a_kubectl_kubeadms_configuration_is_not_known_and_without_an_API_server_the_host_is_refused()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => ControlPlaneInspector.OfApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken));
+
+        Assert.Equal("ApiServerNotFound", error.ErrorId);
+        Assert.Null(await host.Session.QueryAsync(KubeadmConfigMap.Query, TestContext.Current.CancellationToken));
+    }
+}

@@ -1,0 +1,147 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Maintenance;
+using EtcdHa.Core.Tests.Engine;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace EtcdHa.Core.Tests.Features.Maintenance;
+
+/// <summary>Real members run full, and lose agreement about their data.</summary>
+[Integration]
+public sealed class EtcdMaintenanceTests
+{
+    private const int Quota = 4 << 20;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Fault29_A_full_database_is_emptied_of_its_history_and_takes_writes_again()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
+        EtcdTopology topology = cluster.Topology;
+        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        {
+            // One key, written over and over: almost all of it is history.
+            EtcdClusterException full = await Assert.ThrowsAsync<EtcdClusterException>(async () =>
+            {
+                for (int i = 0; i < 100; i++)
+                {
+                    await health.CallAsync(topology, topology.Members[0], Put("a", 125_000), Token);
+                }
+            });
+            Assert.Contains("database space exceeded", full.Message, StringComparison.Ordinal);
+            IReadOnlyList<EtcdAlarm> raised = await ListAsync(health, quorumGuard);
+            Assert.All(raised, alarm => Assert.Equal(EtcdAlarmKind.NoSpace, alarm.Alarm));
+            Assert.All(raised, alarm => Assert.NotNull(alarm.Member));
+
+            var alarms = new ClusterAlarms(topology, health, quorumGuard, events);
+            EtcdClusterException still = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, null, Token));
+            Assert.Equal("EtcdStillFull", still.ErrorId);
+            Assert.NotEmpty(await ListAsync(health, quorumGuard));
+
+            var defragmentation = new Defragmentation(topology, hosts, quorumGuard, new() { Pause = TimeSpan.Zero }, events, TimeProvider.System);
+            List<EtcdDefragmentation> rows = [];
+            await alarms.ClearAsync(raised, token => alarms.MakeRoomAsync(2, defragmentation, rows.Add, token), Token);
+
+            Assert.Empty(cluster.Failures);
+            Assert.Equal(3, rows.Count);
+            Assert.Empty(await ListAsync(health, quorumGuard));
+            ClusterView view = await quorumGuard.ObserveAsync(topology.Members, Token);
+            Assert.All(topology.Members, m => Assert.InRange(Defragmentation.Of(view, m).SizeBefore, 1, Quota / 4));
+            Assert.All(topology.Members, m => Assert.Equal(Quota, Defragmentation.Of(view, m).Quota));
+            await health.CallAsync(topology, topology.Members[0], Put("b", 125_000), Token);
+        });
+    }
+
+    [Fact]
+    public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_what_fills_it_is_told()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
+        EtcdTopology topology = cluster.Topology;
+        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        {
+            await health.CallAsync(topology, topology.Members[0], Put("/registry/pods/a", 10), Token);
+            var alarms = new ClusterAlarms(topology, health, quorumGuard, events);
+            var defragmentation = new Defragmentation(topology, hosts, quorumGuard, new() { Pause = TimeSpan.Zero }, events, TimeProvider.System);
+            EtcdClusterException? still = null;
+            for ((int round, int count) = (0, 0); still is null; round++)
+            {
+                Assert.True(round < 9, "It is never full.");
+                await Assert.ThrowsAsync<EtcdClusterException>(async () =>
+                {
+                    for (; count < 100; count++)
+                    {
+                        await health.CallAsync(topology, topology.Members[0], Put($"/registry/events/{count}", 125_000), Token);
+                    }
+                });
+                try
+                {
+                    await alarms.ClearAsync(
+                        await ListAsync(health, quorumGuard), token => alarms.MakeRoomAsync(2, defragmentation, _ => { }, token), Token);
+                }
+                catch (EtcdClusterException e)
+                {
+                    still = e;
+                }
+            }
+
+            Assert.Equal("EtcdStillFull", still.ErrorId);
+            Assert.Matches(@"most keys: /registry/events \([0-9]{2}\), /registry/pods \(1\)", still.Message);
+            Assert.NotEmpty(await ListAsync(health, quorumGuard));
+        });
+    }
+
+    [Fact]
+    public async Task Fault79_A_member_with_other_data_is_named_and_the_alarm_stays_until_it_is_gone()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: "--experimental-corrupt-check-time=1s");
+        EtcdTopology topology = cluster.Topology;
+        await cluster.CareAsync(async (_, health, quorumGuard, events) =>
+        {
+            await health.CallAsync(topology, topology.Members[0], Put("a", 100), Token);
+            Assert.Equal([EtcdDataState.Same, EtcdDataState.Same, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
+
+            await cluster.CorruptAsync(1, new string('a', 100), new string('b', 100));
+            IReadOnlyList<EtcdAlarm> raised;
+            do
+            {
+                await Task.Delay(200, Token);
+                raised = (await quorumGuard.ObserveAsync([], Token)).Endpoint is null ? [] : await ListAsync(health, quorumGuard);
+            }
+            while (raised.Count == 0);
+            Assert.All(raised, alarm => Assert.Equal(EtcdAlarmKind.Corrupt, alarm.Alarm));
+            await cluster.WaitAsync(rows => rows.All(r => r.HasQuorum == true));
+            Assert.Equal([EtcdDataState.Same, EtcdDataState.Differs, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
+
+            var alarms = new ClusterAlarms(topology, health, quorumGuard, events);
+            EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, null, Token));
+            Assert.Equal("EtcdDataDiffers", refused.ErrorId);
+            Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);
+            Assert.NotEmpty(await ListAsync(health, quorumGuard));
+
+            // Without a good one it would be one hash against another.
+            ClusterView view = await quorumGuard.ObserveAsync([], Token);
+            refused = await Assert.ThrowsAsync<EtcdClusterException>(() => RemoveAsync(topology.Members[2]));
+            Assert.Equal(EtcdQuorumReason.DataCorrupt, Assert.IsType<EtcdQuorumDecision>(refused.Subject).Reason);
+            Assert.Equal(2, (await RemoveAsync(topology.Members[1])).Quorum.Voters);
+
+            Task<ClusterView> RemoveAsync(EtcdMember member)
+                => quorumGuard.ChangeMembersAsync(new MemberRemoved(view.Find(member)!.Id!), new Disruption(EtcdQuorumStep.Remove, member), Token);
+        });
+    }
+
+    private static async Task<IEnumerable<EtcdDataState>> CompareAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
+        => (await DataComparison.CompareAsync(health, await quorumGuard.ObserveAsync([], Token), Token)).Select(row => row.State);
+
+    private static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
+        => await ClusterAlarms.ListAsync(health, await quorumGuard.ObserveAsync([], Token), Token);
+
+    internal static EtcdCall<bool> Put(string key, int size) => new("EtcdNotWritable", "put", HangGuard.Limit, async (connection, limit) =>
+    {
+        await connection.Kv.PutAsync(
+            new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) }, cancellationToken: limit);
+        return true;
+    });
+}

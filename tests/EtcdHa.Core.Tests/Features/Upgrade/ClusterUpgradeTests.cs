@@ -1,0 +1,218 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Features.Upgrade;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+
+namespace EtcdHa.Core.Tests.Features.Upgrade;
+
+public sealed class ClusterUpgradeTests
+{
+    private static readonly EtcdTopology Topology = new()
+    {
+        KubernetesVersion = "v1.34.10",
+        ImageTag = "3.5.32-0",
+        Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), new("infra2", "10.0.0.8")],
+    };
+
+    [Fact]
+    public void Fault59_One_member_below_the_patch_that_etcd_asks_for_puts_it_on_the_way_and_all_versions_are_told()
+    {
+        var update = new ClusterUpgrade(View("3.5.16", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.6.14", null), "/staging");
+
+        Assert.Equal(["3.5.32-0", "3.6.14-0"], update.Hops.Select(l => l.ImageTag));
+        Assert.Equal("from etcd 3.5.16 and 3.5.32 to 3.5.32, then 3.6.14", Row(update, EtcdUpdateCheckKind.Way).Finding);
+        Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, EtcdUpdateCheckKind.Version).Finding);
+        Assert.DoesNotContain(update.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
+    }
+
+    [Fact]
+    public void Fault60_An_argument_that_the_new_etcd_does_not_know_bars_the_way()
+    {
+        EtcdTopology old = Topology with { KubernetesVersion = "v1.30.14", ImageTag = "3.4.23-0", ExtraArgs = [new("debug=true")] };
+        var update = new ClusterUpgrade(View(old, "3.4.23", "3.4.23", "3.4.23"), UpgradePath.Desired(old, "3.5.30", null), "/staging");
+
+        EtcdUpdateCheck row = Row(update, EtcdUpdateCheckKind.Arguments);
+        Assert.Equal(EtcdCheckSeverity.Error, row.Severity);
+        Assert.Contains("--debug", row.Finding, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Fault64_The_minor_before_is_refused_once_no_member_is_old()
+    {
+        EtcdTopology wanted = UpgradePath.Desired(Topology, "3.4.23", null);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(View("3.4.23", "3.5.32", "3.5.32"), wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+    }
+
+    [Theory]
+    [InlineData("3.6.14", "3.5.33", true, null)]
+    [InlineData("3.6.14", "3.5.33", false, "With -Downgrade ")]
+    [InlineData("3.7.1", "3.5.33", true, "Update-EtcdCluster -Downgrade: 3.6.")]
+    [InlineData("3.6.14", "3.5.16", true, ", then 3.5.16.")] // from there no member could get 3.6 again
+    [InlineData("3.6.14", "3.4.23", true, "-Downgrade leads to 3.5.")]
+    [InlineData("3.5.33", "3.4.23", true, "from a snapshot only.")]
+    public void Fault64_etcd_goes_back_one_minor_by_its_own_API_and_from_3_6_on(string now, string wanted, bool mayDowngrade, string? remedy)
+    {
+        EtcdTopology topology = Topology with { ImageTag = now + "-0" };
+        var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, wanted, null), "/staging") { MayDowngrade = mayDowngrade };
+
+        EtcdUpdateCheck way = Row(update, EtcdUpdateCheckKind.Way);
+        Assert.Equal(remedy is null ? EtcdCheckSeverity.Passed : EtcdCheckSeverity.Error, way.Severity);
+        Assert.Contains(remedy ?? "", way.Remedy, StringComparison.Ordinal);
+        Assert.True(update.LowersData);
+    }
+
+    [Fact]
+    public void A_downgrade_that_was_begun_can_be_gone_on_with_and_taken_back()
+    {
+        EtcdTopology now = Topology with { ImageTag = "3.5.33-0" };
+        ClusterView view = View(now, "3.5.33", "3.6.14", "3.6.14");
+        EtcdQuorumMember[] members =
+        [
+            .. view.Quorum.Members.Select(m => m.Health!.Version == "3.5.33" ? m : m with { Health = m.Health with { StorageVersion = "3.5.0", DowngradeTarget = "3.5.0" } }),
+        ];
+        view = view with { Quorum = view.Quorum with { Members = members } };
+
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.Before(view, false));
+        Assert.Equal("3.6.14-0", before.ImageTag);
+        ClusterUpgrade back = new(view, before, "/staging");
+        ClusterUpgrade on = new(view, UpgradePath.Desired(now, "3.5.33", null), "/staging");
+        Assert.Equal((true, false), (back.EndsDowngrade, back.LowersData));
+        Assert.Equal((false, false), (on.EndsDowngrade, on.LowersData));
+        Assert.DoesNotContain(back.Evaluate().Concat(on.Evaluate()), c => c.Severity == EtcdCheckSeverity.Error);
+    }
+
+    // etcd 3.5 tells nothing of a downgrade, and ends it once it leads.
+    [Theory]
+    [InlineData(false, false, "3.5.33-0")]
+    [InlineData(true, false, "3.6.14-0")]
+    [InlineData(true, true, "3.6.14-0")]
+    public void A_downgrade_that_etcd_forgot_is_still_taken_back(bool wasBegun, bool isNewestDown, string before)
+    {
+        ClusterView view = View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.6.14");
+        if (isNewestDown)
+        {
+            EtcdQuorumMember down = view.Quorum.Members[2] with { Service = EtcdMemberService.NotServing, Health = null };
+            view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Take(2), down] } };
+        }
+
+        Assert.Equal(before, ClusterUpgrade.Before(view, wasBegun)?.ImageTag);
+        Assert.Null(ClusterUpgrade.Before(View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.5.33"), wasBegun));
+    }
+
+    // The third member is held, and what it runs is where the way back leads.
+    [Theory]
+    [InlineData("3.5.30", "3.5.16")]
+    [InlineData("3.5.16", "3.5.30")]
+    [InlineData("3.5.30", "3.5.16", "3.5.16")]
+    [InlineData("3.5.16", "3.5.30", "3.5.30")]
+    [InlineData("3.5.30", "3.5.16", "3.5.32")]
+    public void The_way_back_from_another_patch_leads_to_the_held_members(string held, params string[] patches)
+    {
+        ClusterView view = View(Topology with { ImageTag = held + "-0" }, held, held, held);
+        bool isDown = false;
+        foreach (string patch in patches)
+        {
+            EtcdTopology wanted = UpgradePath.Desired(view.Quorum.Topology, patch, null);
+            isDown = new ClusterUpgrade(view, wanted, "/staging").LeadsDown(isDown);
+            view = View(wanted, patch, patch, held);
+        }
+
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.Before(view, isDown));
+        Assert.Equal(held + "-0", before.ImageTag);
+
+        // A way back that is interrupted does not turn round.
+        Assert.Equal(isDown, new ClusterUpgrade(view, before, "/staging").LeadsDown(isDown));
+    }
+
+    [Fact]
+    public void The_last_member_on_the_way_to_the_patch_between_is_waited_for()
+    {
+        ClusterView view = View("3.5.33", "3.5.33", "3.5.33");
+        EtcdQuorumMember starting = view.Quorum.Members[2] with { Service = EtcdMemberService.NotServing, Health = null };
+        view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Take(2), starting] } };
+        Assert.Equal("infra2", new ClusterUpgrade(view, UpgradePath.Desired(Topology, "3.6.14", null), "/staging").Starting?.Name);
+    }
+
+    [Fact]
+    public void A_member_that_does_not_serve_bars_the_way()
+    {
+        ClusterView view = View("3.5.16", "3.5.16", "3.5.16");
+        view = view with { Quorum = view.Quorum with { Problems = ["infra1: connection refused"] } };
+        EtcdUpdateCheck row = Row(new(view, UpgradePath.Desired(Topology, "3.5.30", null), "/staging"), EtcdUpdateCheckKind.Health);
+        Assert.Equal((EtcdCheckSeverity.Error, "infra1: connection refused"), (row.Severity, row.Finding));
+    }
+
+    [Fact]
+    public void The_way_back_leads_to_the_image_of_a_member_that_is_old_and_ends_with_the_last_one()
+    {
+        Assert.Equal("3.4.23-0", ClusterUpgrade.Before(View("3.4.23", "3.5.32", "3.5.32"), false)?.ImageTag);
+        Assert.Equal("3.4.23-0", ClusterUpgrade.Before(View("3.4.23", "3.4.23", "3.4.23"), false)?.ImageTag);
+        Assert.Null(ClusterUpgrade.Before(View("3.5.32", "3.5.32", "3.5.32"), false));
+    }
+
+    // Its host has the manifest of 3.5.32, and the topology's file may be as old as the others.
+    [Theory]
+    [InlineData("3.4.23-0")]
+    [InlineData("3.5.32-0")]
+    public void An_update_that_was_interrupted_while_a_new_etcd_did_not_run_can_go_back(string tag)
+    {
+        ClusterView view = View(Topology with { KubernetesVersion = "v1.30.14", ImageTag = tag }, "3.5.32", "3.4.23", "3.4.23");
+        EtcdQuorumMember down = view.Quorum.Members[0] with { Service = EtcdMemberService.NotServing, Reason = "connection refused", Health = null };
+        view = view with { Quorum = view.Quorum with { Members = [down, .. view.Quorum.Members.Skip(1)], Problems = ["infra0: connection refused"] } };
+
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.Before(view, false));
+        Assert.Equal("3.4.23-0", before.ImageTag);
+        Assert.Equal(EtcdCheckSeverity.Warning, Row(new(view, before, "/staging"), EtcdUpdateCheckKind.Health).Severity);
+
+        // It may be starting still: who goes on waits for that, and then it bars the way.
+        var onwards = new ClusterUpgrade(view, UpgradePath.Desired(view.Quorum.Topology, "3.5.32", null), "/staging");
+        Assert.Equal((null, "infra0"), (new ClusterUpgrade(view, before, "/staging").Starting?.Name, onwards.Starting?.Name));
+        Assert.Equal(EtcdCheckSeverity.Error, Row(onwards, EtcdUpdateCheckKind.Health).Severity);
+    }
+
+    [Fact]
+    public void The_minor_before_is_open_once_etcd_has_made_the_data_fit_for_it()
+    {
+        EtcdTopology now = Topology with { ImageTag = "3.6.11-0" };
+        ClusterView view = View(now, "3.6.11", "3.6.11", "3.6.11");
+        EtcdTopology wanted = UpgradePath.Desired(now, "3.5.32", null);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(new(view, wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+
+        view = view with
+        {
+            Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { Health = m.Health! with { StorageVersion = "3.5.0" } })] },
+        };
+        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+    }
+
+    private static EtcdUpdateCheck Row(ClusterUpgrade update, EtcdUpdateCheckKind check) => Assert.Single(update.Evaluate(), c => c.Check == check);
+
+    private static ClusterView View(params string[] versions) => View(Topology, versions);
+
+    private static ClusterView View(EtcdTopology topology, params string[] versions) => new()
+    {
+        Quorum = new()
+        {
+            Topology = topology,
+            ClusterId = "c",
+            IsListKnown = true,
+            Members =
+            [
+                .. topology.Members.Zip(versions, (m, version) => new EtcdQuorumMember
+                {
+                    Name = m.Name,
+                    Member = m,
+                    Service = EtcdMemberService.Serving,
+                    Health = new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = default, Version = version },
+                }),
+            ],
+        },
+        Hosts = topology.Members.Zip(versions).ToDictionary(
+            m => m.First.Name,
+            m => new HostEtcd(
+                [], [], IsKubeletRunning: true, EtcdManifest.Write(topology with { KubernetesVersion = "v1.30.14", ImageTag = m.Second + "-0" }, m.First),
+                new DataOwnership(EtcdDataOwner.ThisMember, ""))),
+    };
+}

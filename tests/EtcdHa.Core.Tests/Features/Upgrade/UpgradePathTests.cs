@@ -1,0 +1,108 @@
+using EtcdHa.Core.Features.Upgrade;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Features.Upgrade;
+
+public sealed class UpgradePathTests
+{
+    [Theory]
+    [InlineData("v1.30.14", "3.4.23-0", "3.5.30", null, "v1.30.14 3.5.30-0")]
+    [InlineData("v1.30.14", "v3.4.23", "3.5.30", null, "v1.30.14 v3.5.30")]
+    [InlineData("v1.30.14", "3.5.16-0", "3.5.30-custom", null, "v1.30.14 3.5.30-custom")]
+
+    // Between stands the newest patch that kubeadm installs, unless etcd asks for a newer one.
+    [InlineData("v1.16.15", "3.3.15-0", "3.5.16", null, "v1.16.15 3.4.13-0", "v1.16.15 3.5.16-0")]
+    [InlineData("v1.34.10", "3.5.24-0", "3.6.14", null, "v1.34.10 3.5.32-0", "v1.34.10 3.6.14-0")]
+
+    // First etcd, then the manifest; but before an etcd that does not start with the old one.
+    [InlineData("v1.30.14", "3.4.23-0", null, "v1.33.13", "v1.30.14 3.5.24-0", "v1.33.13 3.5.24-0")]
+    [InlineData("v1.33.13", "3.5.24-0", null, "v1.37.1", "v1.33.13 3.5.32-0", "v1.33.13 3.6.11-0", "v1.37.1 3.6.11-0", "v1.37.1 3.7.0-0")]
+    [InlineData("v1.36.3", "3.6.8-0", null, "v1.36.5", "v1.36.3 3.6.8-0", "v1.36.5 3.6.8-0")]
+    public void Minors_come_one_at_a_time_and_the_manifest_follows(string kubernetes, string tag, string? etcd, string? then, params string[] way)
+    {
+        EtcdTopology now = Topology(kubernetes, tag);
+        IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, etcd, then), EtcdImage.VersionOf(tag)!);
+
+        Assert.Equal(way, links.Select(l => $"{l.KubernetesVersion} {l.ImageTag}"));
+        Assert.All(links, link => TopologyRules.Validate(link));
+    }
+
+    [Fact]
+    public void Members_that_are_further_already_do_not_go_back()
+    {
+        EtcdTopology now = Topology("v1.34.10", "3.6.14-0");
+        IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, "3.7.1", null), new(3, 5, 33), new(3, 6, 14), new(3, 6, 14));
+
+        Assert.Equal(["3.6.14-0", "3.7.1-0"], links.Select(l => l.ImageTag));
+    }
+
+    // The manifest of 1.36 does not do for etcd 3.5, and one for both would bring members that have it already up again.
+    [Theory]
+    [InlineData("3.6.14")]
+    [InlineData("3.5.33")]
+    public void A_way_back_is_the_same_wherever_it_was_interrupted(string first)
+    {
+        EtcdTopology now = Topology("v1.36.3", "3.6.14-0");
+        IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, "3.5.33", "v1.35.7"), Version.Parse(first), new(3, 6, 14));
+
+        Assert.Equal(["v1.35.7 3.5.33-0"], links.Select(l => $"{l.KubernetesVersion} {l.ImageTag}"));
+    }
+
+    [Fact]
+    public void A_registry_of_ones_own_has_its_own_tags()
+        => Assert.Equal("3.5.24", UpgradePath.Desired(Topology("v1.33.13", "3.5.16") with { ImageRepository = "mirror" }, "3.5.24", null).ImageTag);
+
+    // etcd 3.6 knows both names, and ends at both together.
+    [Fact]
+    public void An_argument_gets_the_name_that_the_manifest_has()
+    {
+        EtcdTopology now = Topology("v1.33.13", "3.6.8-0") with { ExtraArgs = [new("experimental-watch-progress-notify-interval", "10s")] };
+        EtcdTopology wanted = UpgradePath.Desired(now, "3.6.8", "v1.36.3");
+
+        Assert.Equal(new EtcdNameValue("watch-progress-notify-interval", "10s"), Assert.Single(wanted.ExtraArgs));
+        TopologyRules.Validate(wanted);
+    }
+
+    [Theory]
+    [InlineData("3.5.24", "3.6.8", "experimental-compact-hash-check-enabled=true", "experimental-compact-hash-check-enabled=true")]
+    [InlineData("3.6.8", "3.7.0", "experimental-corrupt-check-time=1m", "corrupt-check-time=1m")]
+    [InlineData("3.6.8", "3.5.24", "corrupt-check-time=1m", "experimental-corrupt-check-time=1m")]
+    [InlineData("3.6.8", "3.5.24", "feature-gates=CompactHashCheck=true,InitialCorruptCheck=true",
+        "experimental-compact-hash-check-enabled=true", "experimental-initial-corrupt-check=true")]
+    [InlineData("3.4.23", "3.5.24", "snapshot-count=9", "snapshot-count=9")]
+
+    // What has no name there stays, and is refused by the rules.
+    [InlineData("3.4.23", "3.5.24", "debug=true", "debug=true")]
+    public void Arguments_get_the_names_that_the_new_etcd_knows(string from, string to, string argument, params string[] then)
+    {
+        EtcdTopology now = Topology("v1.33.13", from + "-0") with { ExtraArgs = [new(argument)] };
+        EtcdTopology wanted = UpgradePath.Desired(now, to, null);
+
+        Assert.Equal(then, wanted.ExtraArgs.Select(a => $"{a.Name}={a.Value}"));
+    }
+
+    // An argument replaces kubeadm's of the same name, which checks the data before a start.
+    [Fact]
+    public void A_feature_gate_keeps_those_that_were_set_beside_it()
+    {
+        EtcdTopology now = Topology("v1.36.3", "3.6.11-0") with
+        {
+            ExtraArgs = [new("experimental-stop-grpc-service-on-defrag=true")],
+            Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("experimental-compact-hash-check-enabled=true")] }],
+        };
+        EtcdTopology wanted = UpgradePath.Desired(now, "3.7.0", null);
+
+        Assert.Equal(new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true"), Assert.Single(wanted.ExtraArgs));
+        Assert.Equal(
+            new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true,CompactHashCheck=true"),
+            Assert.Single(wanted.Members[0].ExtraArgs));
+    }
+
+    private static EtcdTopology Topology(string kubernetes, string tag) => new()
+    {
+        KubernetesVersion = kubernetes,
+        ImageTag = tag,
+        Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), new("infra2", "10.0.0.8")],
+    };
+}
