@@ -58,41 +58,7 @@ internal static class StatScript
     // Three processes whatever the number of paths: starting them takes most of the time. A directory is named with "/." behind it, so that
     // a link to one is followed as before. sha256sum marks a name with a backslash in it by another one at the beginning of the line. Its
     // lines stay in $sums for the questions that follow.
-    private const string PathFunction = """
-        look() {
-            kinds= stats= sums= left=$#
-            while [ "$left" -gt 0 ]; do
-                case $1 in '~') p=$home ;; '~/'*) p=$home/${1#'~/'} ;; *) p=$1 ;; esac
-                shift; left=$((left - 1))
-                if [ -d "$p" ]; then kinds="$kinds directory"; set -- "$@" "$p/."
-                elif [ -f "$p" ] && [ ! -L "$p" ]; then kinds="$kinds file"; set -- "$@" "$p"
-                elif [ -e "$p" ] || [ -L "$p" ]; then kinds="$kinds other"; set -- "$@" "$p"
-                else kinds="$kinds absent"; fi
-            done
-            [ $# -eq 0 ] || stats=$(stat -c '%U:%G|%a|%Y' -- "$@")$newline
-            for kind in $kinds; do
-                [ "$kind" != absent ] || continue
-                p=$1; shift
-                [ "$kind" != file ] || set -- "$@" "$p"
-            done
-            files=$#
-            if [ "$files" -gt 0 ]; then
-                sums=$(sha256sum -- "$@")
-                set -- $(printf '%s\n' "$sums" | sed 's/^\\//; s/ .*//')
-            fi
-            [ $# -eq "$files" ] || exit 74
-            for kind in $kinds; do
-                case $kind in
-                    absent) echo 'path|absent||||'; continue ;;
-                    file) sum=$1; shift ;;
-                    *) sum= ;;
-                esac
-                printf 'path|%s|%s|%s\n' "$kind" "${stats%%"$newline"*}" "$sum"
-                stats=${stats#*"$newline"}
-            done
-        }
-
-        """;
+    private static string PathFunction => ShellScript.Load("stat.sh");
 
     /// <param name="paths">Absolute or <c>~/…</c>.</param>
     public static string Script(IEnumerable<string> paths, IEnumerable<string> units) => Identity + UnitFunction + PathFunction

@@ -33,38 +33,7 @@ internal static class UnitRestart
 
         """;
 
-    private const string Wait = PosixShell.Uptime + """
-        journal() { journalctl "$@" --since "@$since" --no-pager -q -o cat 2>/dev/null || :; }
-        process() {
-            shown=$(systemctl show -p MainPID -p SubState -- "$name")
-            case $shown in *SubState=running*) shown=${shown#*MainPID=}; echo "${shown%%[!0-9]*}" ;; esac
-        }
-        await_start() {
-            for _ in 1 2 3 4 5; do
-                case $(journal "_PID=${now:-0}") in *'Starting Kubelet Plugin Manager'*) break ;; esac
-                sleep 0.15
-            done
-        }
-        is_up() {
-            listening || return 1
-            [ "$proof" = port ] || await_start
-            before=$now proof=start
-            now=$(process)
-            [ -n "$now" ] && [ "$now" = "$before" ]
-        }
-        now=$(process)
-        uptime
-        deadline=$((up + wait + 1))
-        until sleep 0.05; is_up; do
-            uptime
-            [ "$up" -ge "$deadline" ] || continue
-            own=$(journal -n 60 "_SYSTEMD_UNIT=$name")
-            if [ -n "$own" ]; then printf '%s\n' "$own"; else journal -n 60 -u "$name"; fi
-            exit 70
-        done
-        unit "$name"
-
-        """;
+    private static string Wait => PosixShell.Uptime + ShellScript.Load("kubelet-wait.sh");
 
     /// <param name="isEnabled">True when it was just seen to be.</param>
     /// <param name="isProvenLater">As <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>

@@ -36,7 +36,7 @@ internal static class HostLockScript
         """;
 
     /// <summary>Prints the lock and every run of the journal, newest last; it changes nothing.</summary>
-    public const string Tell = Functions + """
+    public static string Tell => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
         tell_holder
@@ -47,72 +47,10 @@ internal static class HostLockScript
     private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
 
     // dash, bash and busybox alike; busybox's flock has no -w.
-    private const string Functions = Changes + """
-        lock=/run/etcdha/lock journal=/var/lib/etcdha/run
-        take() { tries=${2:-40}; until flock -n "$1"; do tries=$((tries - 1)); [ "$tries" -gt 0 ] || return 1; sleep 0.25; done; }
-        now() { read -r up rest < /proc/uptime; up=${up%%.*}; clock=$(date +%s); }
-        field() {
-            [ ! -f "$1" ] || while IFS='|' read -r name value; do [ "$name" != "$2" ] || { printf '%s\n' "$value"; break; }; done < "$1"
-        }
-        tell() { [ ! -f "$2" ] || { cat -- "$2"; echo; } | sed "s/^/$1|/"; }
-        count() { changes; echo "$((${changes:-0} + 1))" > /run/etcdha/changes; }
-        who() {
-            printf 'run|%s\nowner|%s\npid|%s\ncommand|%s\n' "$run" "$owner" "$pid" "$command"
-            printf 'cluster|%s\nplan|%s\nsince|%s\n' "$cluster" "$plan" "$since"
-        }
-        write_lock() { { who; printf 'beat|%s\nexpiry|%s\n' "$up" "$expiry"; } > "$lock.new"; mv -f -- "$lock.new" "$lock"; }
-        is_alive() { beat=$(field "$lock" beat) life=$(field "$lock" expiry); [ "$((up - ${beat:-0}))" -lt "${life:-0}" ]; }
-        write_journal() {
-            if [ -f "$journal" ]; then cat "$journal" -; else cat; fi > "$journal.new"
-            sync -- "$journal.new"; mv -f -- "$journal.new" "$journal"; sync -- /var/lib/etcdha
-        }
-        keep_journal() {
-            id=$(field "$journal" run)
-            case $id in '' | *[!0-9A-Za-z-]*) id=unknown ;; esac
-            mv -f -- "$journal" "/var/lib/etcdha/runs/$id"; sync -- /var/lib/etcdha /var/lib/etcdha/runs
-            ls -1t /var/lib/etcdha/runs | sed '1,20d' | while IFS= read -r old; do rm -f -- "/var/lib/etcdha/runs/$old"; done
-        }
-        tell_holder() { printf 'now|%s|%s\n' "$clock" "$up"; tell lock "$lock"; [ -z "${busy-}" ] || echo 'busy|'; }
-        open_mutex() { exec 9>>/run/etcdha/mutex; take 9 || exit 93; }
-
-        """;
+    private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
     // What an interrupted run staged lies beside its files, below the directories it named; no script of it runs any more.
-    private const string Begin = """
-        earlier() {
-            [ -f "$journal" ] && [ "$(field "$journal" run)" != "$run" ] || return 0
-            tell earlier "$journal"
-            sed -n 's/^stage|//p' "$journal" | sort -u | while IFS= read -r dir; do rm -rf -- "$dir"/.etcdha.*; done
-            printf 'noted|%s|%s\n' "$clock" "$run" | write_journal
-            keep_journal
-        }
-        begin() {
-            command -v flock >/dev/null || exit 94
-            [ -d /run/etcdha ] && [ -d /var/lib/etcdha/runs ] || mkdir -p /run/etcdha /var/lib/etcdha/runs
-            busy=
-            exec 8>>/run/etcdha/step
-            if [ "$held" = 1 ]; then take 8 || exit 93; else take 8 4 || busy=1; fi
-            open_mutex
-            now
-            holder=$(field "$lock" run)
-            if [ "$holder" = "$run" ]; then
-                since=$(field "$lock" since)
-            else
-                if [ "$held" = 1 ]; then tell_holder; exit 91; fi
-                if [ -n "$holder" ] && { [ -n "$busy" ] || is_alive; }; then tell_holder; exit 90; fi
-                [ -z "$busy" ] || exit 93
-                if [ "$seen" != any ] && changes && [ "$seen" != "$changes" ]; then exit 92; fi
-                since=$clock
-                earlier
-                [ ! -f "/var/lib/etcdha/runs/$run" ] || mv -f -- "/var/lib/etcdha/runs/$run" "$journal"
-            fi
-            [ -z "$busy" ] || take 8 || exit 93
-            write_lock
-            exec 9>&-
-        }
-        begin
-
-        """;
+    private static string Begin => ShellScript.Load("lock-acquire.sh");
 
     // From 128 on a signal ended it.
     private const string End = """
@@ -180,7 +118,7 @@ internal static class HostLockScript
         """;
 
     /// <summary>Takes the lock away from whoever holds it now, unless a step runs for ten seconds more; prints whose it was.</summary>
-    public const string Break = Functions + """
+    public static string Break => Functions + """
         [ -e "$lock" ] || exit 0
         meant=$(field "$lock" run) || :
         exec 8>>/run/etcdha/step

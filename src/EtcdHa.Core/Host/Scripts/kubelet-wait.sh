@@ -1,0 +1,33 @@
+# shellcheck shell=sh disable=SC2154
+# Waits until the restarted kubelet is up. Prints its journal and exits with 70 if it is not.
+# Needs $name, $wait, $since, $proof and the functions uptime, listening and unit.
+
+journal() { journalctl "$@" --since "@$since" --no-pager -q -o cat 2>/dev/null || :; }
+process() {
+    shown=$(systemctl show -p MainPID -p SubState -- "$name")
+    case $shown in *SubState=running*) shown=${shown#*MainPID=}; echo "${shown%%[!0-9]*}" ;; esac
+}
+await_start() {
+    for _ in 1 2 3 4 5; do
+        case $(journal "_PID=${now:-0}") in *'Starting Kubelet Plugin Manager'*) break ;; esac
+        sleep 0.15
+    done
+}
+is_up() {
+    listening || return 1
+    [ "$proof" = port ] || await_start
+    before=$now proof=start
+    now=$(process)
+    [ -n "$now" ] && [ "$now" = "$before" ]
+}
+now=$(process)
+uptime
+deadline=$((up + wait + 1))
+until sleep 0.05; is_up; do
+    uptime
+    [ "$up" -ge "$deadline" ] || continue
+    own=$(journal -n 60 "_SYSTEMD_UNIT=$name")
+    if [ -n "$own" ]; then printf '%s\n' "$own"; else journal -n 60 -u "$name"; fi
+    exit 70
+done
+unit "$name"

@@ -1,0 +1,38 @@
+# shellcheck shell=sh
+# "missing_mounts DATA_DIRECTORY WAL_DIRECTORY" prints the configured mounts for these directories that are not mounted.
+# MissingMount.cs reads the output.
+
+real_path() { readlink -m -- "$1" 2>/dev/null || printf '%s\n' "$1"; }
+unescape() { case $point in *\\*) point=$(printf '%b' "$point") ;; esac; }
+check_mount() {
+    point=${1%/}
+    unescape
+    case $point in /?*) ;; *) return 0 ;; esac
+    case $places in *"|$point/"*) ;; *) return 0 ;; esac
+    [ "$3" = boot ] || [ -z "$has_log" ] || return 0
+    wanted=$(real_path "$point")
+    while read -r _ _ _ _ point _; do
+        unescape
+        [ "$point" != "$wanted" ] || return 0
+    done < /proc/self/mountinfo
+    printf 'not-mounted|%s|%s\n' "$wanted" "$2"
+}
+missing_mounts() {
+    places="|$1/|$2/|$(real_path "$2")/" has_log=
+    for wal in "$2"/*.wal; do [ ! -e "$wal" ] || has_log=yes; done
+    if [ -r /etc/fstab ]; then
+        while read -r device target _ options _ || [ -n "$target" ]; do
+            case $device in '#'*) continue ;; esac
+            case ,$options, in *,noauto,*) when=manual ;; *) when=boot ;; esac
+            check_mount "$target" /etc/fstab "$when"
+        done < /etc/fstab
+    fi
+    grep -Hs '^Where=' /etc/systemd/system/*.mount /run/systemd/system/*.mount /usr/lib/systemd/system/*.mount |
+        while IFS= read -r line; do
+            unit=${line%%:Where=*} when=manual
+            for link in /etc/systemd/system/*.wants/"${unit##*/}" /etc/systemd/system/*.requires/"${unit##*/}"; do
+                [ ! -L "$link" ] || when=boot
+            done
+            check_mount "${line#*:Where=}" "$unit" "$when"
+        done || :
+}
