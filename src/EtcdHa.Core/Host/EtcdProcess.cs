@@ -35,7 +35,8 @@ internal sealed record EtcdProcess(
 
     // Without pgrep and ss, which a minimal host may lack, and with few programs: starting them takes most of the time. A process that ends
     // meanwhile is passed over. Of configuration files only the settings that say whose an etcd is, and its quota, leave the host.
-    private static string Function => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
+    private static string Function
+        => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
 
     /// <summary>True when it has a database open that is not in the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }

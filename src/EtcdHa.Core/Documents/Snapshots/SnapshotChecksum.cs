@@ -14,15 +14,15 @@ internal static class SnapshotChecksum
     /// <returns>SHA-256 of the whole file in lower-case hex; null when the seal is as etcd left it, else what is wrong.</returns>
     public static (string Sha256, EtcdSnapshotFinding? Finding) Check(Stream snapshot, CancellationToken cancellationToken)
     {
-        bool isSealed = snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
-        long length = snapshot.Length - (isSealed ? SHA256.HashSizeInBytes : 0);
+        bool hasChecksum = snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
+        long length = snapshot.Length - (hasChecksum ? SHA256.HashSizeInBytes : 0);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Append(snapshot, 0, length, [hash], cancellationToken);
         byte[] found = hash.GetCurrentHash();
-        byte[] seal = new byte[isSealed ? SHA256.HashSizeInBytes : 0];
+        byte[] seal = new byte[hasChecksum ? SHA256.HashSizeInBytes : 0];
         snapshot.ReadAtLeast(seal, seal.Length, throwOnEndOfStream: false);
         hash.AppendData(seal);
-        EtcdSnapshotFinding? finding = !isSealed ? new(EtcdSnapshotFault.SealMissing, "it has no SHA-256 at its end")
+        EtcdSnapshotFinding? finding = !hasChecksum ? new(EtcdSnapshotFault.SealMissing, "it has no SHA-256 at its end")
             : found.AsSpan().SequenceEqual(seal) ? null
             : WasOpened(snapshot, length, seal, cancellationToken) ? new(
                 EtcdSnapshotFault.SealOutdated,

@@ -25,11 +25,12 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private readonly string _folder = PosixShell.Quote("/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
 
-    /// <param name="isSealed">False for a database that has not the checksum at its end that etcd's restore wants.</param>
+    /// <param name="hasChecksum">False for a database that has not the checksum at its end that etcd's restore wants.</param>
     /// <param name="progress">Told the bytes that the host has.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not serve the data, or no etcd runs on
     /// the host.</exception>
-    public async Task<BootedSnapshot> RunAsync(RemoteFile file, bool isSealed, Action<long> progress, CancellationToken cancellationToken)
+    public async Task<BootedSnapshot> RunAsync(
+        RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
         // Its program runs as root: one that only names the member's directory or has its ports may be anybody's.
@@ -40,7 +41,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
                 "get ready for the snapshot", Begin(own.Id, file.Length), ShortTime, cancellationToken);
             begun.ThrowIfNotWritten();
             await file.UploadAsync(session, $"{_folder}/snapshot.db", progress, cancellationToken);
-            RemoteOutput answer = await session.RunAsync("start etcd with the snapshot", Boot(isSealed), LongTime, cancellationToken);
+            RemoteOutput answer = await session.RunAsync("start etcd with the snapshot", Boot(hasChecksum), LongTime, cancellationToken);
             return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));
         }
         finally
@@ -80,38 +81,11 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     // Not "endpoint health": that fails while there is an alarm, which a snapshot may hold. An etcd that is alone need not wait for
     // its election, and a client that comes before the socket would wait a whole second.
-    private string Boot(bool isSealed) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private string Boot(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
-        pid=
+        pid= timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
         {{PosixShell.AtExit($"[ -z \"$pid\" ] || kill \"$pid\" 2>/dev/null || :; wait; rm -rf -- {_folder}")}}
-        for name in $(env | sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
-        ETCDCTL_API=3 ETCDCTL_ENDPOINTS=unix://clients:0
-        export ETCDCTL_API ETCDCTL_ENDPOINTS
-        peers=http://127.0.0.1:0
-        set -- --name=boot --data-dir=data --initial-cluster="boot=$peers" --initial-cluster-token=boot \
-            --initial-advertise-peer-urls="$peers"
-        calm='nice -n 19 ionice -c 3'
-        $calm ./tool snapshot restore snapshot.db "$@"{{(isSealed ? "" : " --skip-hash-check")}} >&2
-        $calm timeout -k 10 {{LongTime.TotalSeconds}} ./server "$@" --listen-peer-urls="$peers" --quota-backend-bytes=-1 \
-            --heartbeat-interval=10 --election-timeout=100 \
-            --listen-client-urls="$ETCDCTL_ENDPOINTS" --advertise-client-urls="$ETCDCTL_ENDPOINTS" >log 2>&1 &
-        pid=$!
-        for try in 1 2 3 4 5 6 7 8 9 10; do [ -S clients:0 ] || sleep 0.05; done
-        tries=120
-        until said=$(./client alarm disarm 2>&1); do
-            kill -0 "$pid" 2>/dev/null || { tail -n 3 log >&2; exit 1; }
-            tries=$((tries - 1))
-            [ "$tries" -gt 0 ] || { printf '%s\n' "$said" >&2; exit 1; }
-            sleep 0.2
-        done
-        ETCDCTL_COMMAND_TIMEOUT=10m
-        export ETCDCTL_COMMAND_TIMEOUT
-        keys=$(./client get '' --from-key --limit=1 --keys-only -w fields)
-        hash=$(./client endpoint hashkv -w json)
-        ./client put etcdha/boot written >/dev/null
-        printf 'version|%s\nhash|%s\n' "$(./server --version | sed -n 's/^etcd Version: //p')" "$hash"
-        printf '%s\n' "$keys" | sed -n 's/^"Count" : /keys|/p'
-
+        {{ShellScript.Load("boot-snapshot.sh")}}
         """).ReplaceLineEndings("\n");
 
     private static BootedSnapshot Read(RemoteAnswer answer)

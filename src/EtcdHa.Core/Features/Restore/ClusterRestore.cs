@@ -354,7 +354,7 @@ internal sealed class ClusterRestore(
 
             RestoreTool tool = _tools[target.Member.Name];
             long raiseBy = tool.CanRaiseRevision ? revisions.RaiseOf(content.Revision ?? 0) : 0;
-            await restorer.MakeAsync(tool, raiseBy, isSealed: content.Findings.Count == 0, token);
+            await restorer.MakeAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);
         }, cancellationToken);
     }
 

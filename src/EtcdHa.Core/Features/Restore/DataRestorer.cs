@@ -74,8 +74,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     /// <summary>Makes the member's data, beside what it has.</summary>
     /// <param name="raiseBy">So many revisions are left out, so that clients that watched before see them only grow; 0: none.</param>
-    /// <param name="isSealed">False where etcd would not find its checksum at the end, as in a member's own database.</param>
-    public Task MakeAsync(RestoreTool tool, long raiseBy, bool isSealed, CancellationToken cancellationToken)
+    /// <param name="hasChecksum">False where etcd would not find its checksum at the end, as in a member's own database.</param>
+    public Task MakeAsync(RestoreTool tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
     {
         string[] words =
         [
@@ -84,7 +84,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             "--initial-advertise-peer-urls=" + target.Member.PeerUrl(Topology),
             .. raiseBy > 0
                 ? ["--bump-revision=" + raiseBy.ToString(CultureInfo.InvariantCulture), "--mark-compacted"] : Array.Empty<string>(),
-            .. isSealed ? [] : new[] { "--skip-hash-check" },
+            .. hasChecksum ? [] : new[] { "--skip-hash-check" },
         ];
         return ChangeAsync(
             "restore the snapshot",

@@ -1,0 +1,95 @@
+# shellcheck shell=sh disable=SC2154,SC2164
+# The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the function uid, and these variables:
+# $endpoint, $data, $pki, $ca_file, $clients, $keep, $max_age, $reserve, $folder, $status, $record_key and $leader_test.
+
+mode=${1:-} started=$(date +%s)
+part=$folder/new.$(uname -n).part
+revision= size= sha256= is_leader=
+end() {
+    trap - EXIT HUP INT TERM
+    [ "$mode" != "$leader_test" ] || exit 1
+    printf '%s\n' "$2"
+    # Without the record, the other hosts take the backup that failed here.
+    [ "$1" = 0 ] || [ -z "$is_leader" ] || "$tool" del "$record_key" > /dev/null || :
+    rm -f -- "$part"*
+    {
+        printf 'time|%s\ncode|%s\nreason|%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$1" "$2"
+        printf 'revision|%s\nsize|%s\nsha256|%s\n' "$revision" "$size" "$sha256"
+    } > "$status.part"
+    sync -- "$status.part"
+    mv -f -- "$status.part" "$status"
+    exit "$1"
+}
+last() { printf '%s\n' "$output" | grep . | tail -n 1; }
+field() { printf '%s\n' "$output" | sed -n "s/^\"$1\" : //p" | head -n 1; }
+
+trap 'end 1 "it ended before it was done: see its journal"' EXIT
+trap 'end 1 "it was stopped before it was done"' HUP INT TERM
+mkdir -p -- "$folder"
+cd -- "$folder"
+
+# Anybody may call a process etcd, also root in a container. Only out of the one that has the member's data open a program may run.
+owner=$(stat -L -c %u -- "$data") || owner=0
+db=$(stat -L -c %i:%d -- "$data/member/snap/db") || db=none
+tool=
+for process in /proc/[0-9]*; do
+    { read -r comm < "$process/comm"; } 2>/dev/null || continue
+    [ "$comm" = etcd ] || continue
+    case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
+    case " $(stat -L -c %i:%d -- "$process"/fd/* 2>/dev/null | tr '\n' ' ')" in
+        *" $db "*) tool=$process/root/usr/local/bin/etcdctl ;;
+    esac
+done
+[ -n "$tool" ] || end 1 'no etcd runs here'
+[ -x "$tool" ] || end 1 'the container of etcd has no /usr/local/bin/etcdctl'
+
+for client in $clients; do
+    [ ! -r "$pki/$client.key" ] || break
+done
+export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$pki/$ca_file"
+export ETCDCTL_CERT="$pki/$client.crt" ETCDCTL_KEY="$pki/$client.key"
+output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
+leader=$(field Leader)
+[ "$leader" != "$(field MemberID)" ] || is_leader=yes
+if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
+if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
+    [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
+    # The read is linearizable. If it fails, this member may be behind, like one without a leader.
+    record=$("$tool" get "$record_key" --print-value-only) || leader=0
+    taken=${record#"$leader "}
+    case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
+    age=$((started - taken))
+    # A record from the future comes from a wrong clock, and does not count.
+    [ "$age" -lt -300 ] || [ "$age" -gt "$max_age" ] || end 0 'the leader is on another host, which has taken a recent backup'
+    output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
+fi
+cluster=$(printf %x "$(field ClusterID)")
+revision=$(field Revision)
+size=$(field DBSize)
+
+# etcd itself stops where the disk is full.
+free=$(($(stat -f -c '%a * %S' .)))
+[ "$free" -gt $((2 * size + reserve)) ] || end 1 "only $free bytes are free in $folder, for a database of $size"
+
+name=$cluster-$(date -u +%Y-%m-%dT%H%M%SZ)-r$revision.db
+output=$("$tool" snapshot save "$part" 2>&1) || end 1 "$(last)"
+size=$(stat -c %s "$part")
+[ "$(head -c -32 "$part" | sha256sum | cut -c1-64)" = "$(tail -c 32 "$part" | od -An -v -tx1 | tr -d ' \n')" ] ||
+    end 1 'the data does not have the checksum that etcd sent with it'
+sha256=$(sha256sum < "$part" | cut -c1-64)
+sync -- "$part"
+mv -f -- "$part" "$name"
+sync -- .
+
+# This one stays, and of the others those with the latest data: a time may come from a clock that was wrong. Higher revisions
+# than a leader's are from before a restore. Without a leader this may be old data, and takes nobody's place.
+[ "$leader" != 0 ] || keep=$((keep + 1))
+printf '%s\n' "$cluster"-*.db | grep -vxF -- "$name" | while IFS= read -r old; do
+    r=${old##*-r}
+    r=${r%.db}
+    [ "$leader" = 0 ] || [ "$r" -le "$revision" ] || r=0
+    printf '%s %s\n' "$r" "$old"
+done | sort -rn | tail -n "+$keep" | while read -r r old; do rm -f -- "$old"; done
+# If the record cannot be written, the other hosts take a backup too.
+[ -z "$is_leader" ] || "$tool" put "$record_key" "$leader $started" > /dev/null || :
+end 0 "saved $name"
