@@ -1,3 +1,5 @@
+using EtcdHa.Core.Host;
+
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>Waits for members to become healthy: asks every 50 ms at first, and every 500 ms from 10 s on.</summary>
@@ -12,12 +14,12 @@ internal static class HealthWait
         Func<Task<IReadOnlyList<EtcdEndpointHealth>>> ask, Func<EtcdEndpointHealth, bool> isEnough, TimeSpan limit,
         Func<IReadOnlyList<EtcdEndpointHealth>, TimeSpan, Task> waiting, TimeProvider clock, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, limit, TimeSpan.FromMilliseconds(LongestPause));
         while (true)
         {
             IReadOnlyList<EtcdEndpointHealth> rows = await ask();
-            TimeSpan waited = clock.GetElapsedTime(start);
-            if (rows.All(isEnough) || waited >= limit)
+            TimeSpan waited = poll.Elapsed;
+            if (rows.All(isEnough) || poll.IsExpired)
             {
                 return rows;
             }
@@ -27,7 +29,7 @@ internal static class HealthWait
             // Through SSH each question may be a login that is refused, and hosts count those.
             double pause = rows.Any(row => row.From is not null && !row.Healthy) ? LongestPause
                 : Math.Clamp(waited.TotalMilliseconds / 20, ShortestPause, LongestPause);
-            await Task.Delay(TimeSpan.FromMilliseconds(pause), clock, cancellationToken);
+            await poll.PauseAsync(TimeSpan.FromMilliseconds(pause), cancellationToken);
         }
     }
 }

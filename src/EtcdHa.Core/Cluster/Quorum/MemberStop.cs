@@ -79,18 +79,17 @@ internal static class MemberStop
     public static async Task<ClusterView> AwaitAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, limit, Pause);
         while (true)
         {
             ClusterView view = await quorumGuard.ObserveAsync(members, cancellationToken);
-            if (view.TooFewRun || clock.GetElapsedTime(start) >= limit
-                || members.All(m => view.Find(m) is { } found && ClusterView.Works(found)))
+            if (view.TooFewRun || poll.IsExpired || members.All(m => view.Find(m) is { } found && ClusterView.Works(found)))
             {
                 return view;
             }
 
             await Task.WhenAll(members.Select(member => quorumGuard.BackOff.PollAsync(member, cancellationToken)));
-            await Task.Delay(Pause, clock, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
         }
     }
 }

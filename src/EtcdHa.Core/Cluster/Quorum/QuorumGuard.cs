@@ -211,7 +211,7 @@ internal sealed class QuorumGuard(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
     {
-        long start = clock.GetTimestamp();
+        Poll poll = StartPoll(settings.Health);
         while (true)
         {
             ClusterView view = await _observer.ObserveAsync([], cancellationToken);
@@ -232,10 +232,10 @@ internal sealed class QuorumGuard(
                 log.Verbose($"{endpoint}: {change}");
                 await health.ChangeMembersAsync(topology, endpoint, change, cancellationToken);
             }
-            catch (EtcdClusterException e) when (clock.GetElapsedTime(start) < settings.Health)
+            catch (EtcdClusterException e) when (!poll.IsExpired)
             {
                 log.Verbose(e.Message);
-                await Task.Delay(settings.Pause, clock, cancellationToken);
+                await poll.PauseAsync(cancellationToken);
             }
         }
     }
@@ -426,7 +426,8 @@ internal sealed class QuorumGuard(
     {
         TimeSpan steady = permit.CanServe ? TimeSpan.Zero : settings.Steady;
         (EtcdProcess? Process, long Since) seen = (null, 0);
-        for (long start = clock.GetTimestamp(); ; await Task.Delay(settings.Pause, clock, cancellationToken))
+        Poll poll = StartPoll(settings.Health + steady);
+        while (true)
         {
             EtcdProcess? now = (await ObserveHostAsync(permit.Member, cancellationToken)).Own is [{ } own, ..] ? own : null;
             seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
@@ -435,20 +436,21 @@ internal sealed class QuorumGuard(
                 return now;
             }
 
-            if (clock.GetElapsedTime(start) >= settings.Health + steady)
+            if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
                 throw NotBack(permit.Member, settings.Health, said.Length > 0 ? said : "it does not keep running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
         }
     }
 
     private async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(
         Disruption disruption, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
+        Poll poll = StartPoll(settings.Health + settings.Steady);
         (bool hasMoved, bool isReported) = (false, false);
         while (true)
         {
@@ -463,7 +465,7 @@ internal sealed class QuorumGuard(
                     return (view, decision.Reason);
                 }
 
-                if (clock.GetElapsedTime(start) >= settings.Health + settings.Steady)
+                if (poll.IsExpired)
                 {
                     throw new EtcdClusterException("EtcdLeaderNotMoved", leader.Name, "it leads again each time") { Subject = leader };
                 }
@@ -471,7 +473,7 @@ internal sealed class QuorumGuard(
                 _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
                 hasMoved = true;
             }
-            else if (decision.Verdict == EtcdQuorumVerdict.No || clock.GetElapsedTime(start) >= settings.Health + settings.Steady)
+            else if (decision.Verdict == EtcdQuorumVerdict.No || poll.IsExpired)
             {
                 string names = disruption.Names;
                 if (!settings.MayLoseQuorum)
@@ -482,13 +484,13 @@ internal sealed class QuorumGuard(
                 log.Warning($"{names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
                 return (view, decision.Reason);
             }
-            else if (!isReported && clock.GetElapsedTime(start) >= QuorumGuardSettings.Silent)
+            else if (!isReported && poll.Elapsed >= QuorumGuardSettings.Silent)
             {
                 isReported = true;
                 log.Warning($"{disruption.Names}: waiting up to {settings.Health.TotalSeconds:0} s, as {decision.Text}.");
             }
 
-            await Task.Delay(PauseAfter(view, start), clock, cancellationToken);
+            await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
         }
     }
 
@@ -512,44 +514,34 @@ internal sealed class QuorumGuard(
         return true;
     }
 
-    // What is waited for comes soon as a rule.
-    private TimeSpan PauseSince(long start) => clock.GetElapsedTime(start) < 4 * settings.Pause ? settings.Pause / 4 : settings.Pause;
+    private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.Pause);
 
-    // Nor is the moment slept through at which the cluster will have been steady for long enough.
-    private TimeSpan PauseAfter(ClusterView view, long start)
-        => settings.Steady - view.SteadyFor is { Ticks: > 0 } left && left < settings.Pause ? left : PauseSince(start);
+    // Most waits are short, so the first observations follow each other quickly.
+    private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.Pause ? settings.Pause / 4 : settings.Pause;
 
-    // A loss counts when it lasts: an election takes a second or two.
-    private async Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            ClusterView view = await _observer.ObserveAsync(members, cancellationToken);
-            if (view.Quorum.HasQuorum != false || IsLost(view))
-            {
-                return view;
-            }
+    // Wake up as soon as the stability period ends.
+    private TimeSpan PauseAfter(ClusterView view, Poll poll)
+        => settings.Steady - view.SteadyFor is { Ticks: > 0 } left && left < settings.Pause ? left : PauseOf(poll);
 
-            await Task.Delay(settings.Pause, clock, cancellationToken);
-        }
-    }
+    // A loss of the quorum counts only when it lasts: an election takes a second or two. IsLost bounds this wait.
+    private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+        => StartPoll(TimeSpan.MaxValue).UntilAsync(
+            () => _observer.ObserveAsync(members, cancellationToken),
+            view => view.Quorum.HasQuorum != false || IsLost(view),
+            cancellationToken);
 
-    // One look may miss a busy member.
+    // One observation may miss a busy member.
     private async Task<bool> ServesAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
-        while (view.Find(member) is not { } found || !ClusterView.Works(found))
+        Poll poll = StartPoll(settings.Steady);
+        while (!Works() && await poll.NextAsync(cancellationToken))
         {
-            if (clock.GetElapsedTime(start) >= settings.Steady)
-            {
-                return false;
-            }
-
-            await Task.Delay(settings.Pause, clock, cancellationToken);
             view = await _observer.ObserveAsync([], cancellationToken);
         }
 
-        return true;
+        return Works();
+
+        bool Works() => view.Find(member) is { } found && ClusterView.Works(found);
     }
 
     // Members are worked on together while the quorum is lost; when that is over, one that may serve is needed. All ask this at the same
@@ -564,10 +556,10 @@ internal sealed class QuorumGuard(
 
     private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
+        Poll poll = StartPoll(settings.Restart);
         while (await ObserveHostAsync(member, cancellationToken) is var now && (now.Own is not [{ } etcd] || before.Own.Any(etcd.IsSame)))
         {
-            if (clock.GetElapsedTime(start) >= settings.Restart)
+            if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
                 string why = now.Own.Count > 0 ? "the kubelet did not restart it" : said.Length > 0 ? said : "the kubelet did not start it";
@@ -575,7 +567,7 @@ internal sealed class QuorumGuard(
             }
 
             await BackOff.PollAsync(member, cancellationToken);
-            await Task.Delay(PauseSince(start), clock, cancellationToken);
+            await poll.PauseAsync(PauseOf(poll), cancellationToken);
         }
     }
 
@@ -590,7 +582,7 @@ internal sealed class QuorumGuard(
         TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.Steady;
         HashSet<string> served =
             [.. before.Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
-        long start = clock.GetTimestamp();
+        Poll poll = StartPoll(settings.Health + steady);
         while (true)
         {
             ClusterView now = await _observer.ObserveAsync([], cancellationToken);
@@ -604,7 +596,7 @@ internal sealed class QuorumGuard(
             if (raised.Length > 0)
             {
                 string why = $"it raised the alarm {raised}, which stays until it is disarmed (Clear-EtcdAlarm)";
-                throw NotBack(member, clock.GetElapsedTime(start), why);
+                throw NotBack(member, poll.Elapsed, why);
             }
 
             if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.SteadyFor >= steady)
@@ -612,7 +604,7 @@ internal sealed class QuorumGuard(
                 return now;
             }
 
-            if (clock.GetElapsedTime(start) >= settings.Health + steady)
+            if (poll.IsExpired)
             {
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
                 string why = missing.Length == 0 ? "who leads changes all the time"
@@ -625,7 +617,7 @@ internal sealed class QuorumGuard(
                 await BackOff.PollAsync(member, cancellationToken);
             }
 
-            await Task.Delay(PauseAfter(now, start), clock, cancellationToken);
+            await poll.PauseAsync(PauseAfter(now, poll), cancellationToken);
         }
     }
 
@@ -651,7 +643,10 @@ internal sealed class QuorumGuard(
         }
 
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
-        for (long start = clock.GetTimestamp(); ; await Task.Delay(settings.Pause, clock, cancellationToken))
+
+        // The leader may be changing at this moment.
+        Poll poll = StartPoll(settings.Steady);
+        do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
@@ -672,13 +667,9 @@ internal sealed class QuorumGuard(
                     ? await health.ClusterVersionAsync(topology, endpoint, cancellationToken) : null;
                 return !(EtcdImage.MinorOf(version) > RestartRule.VersionOf(old)?.Minor);
             }
-
-            // Who leads may change just now.
-            if (clock.GetElapsedTime(start) >= settings.Steady)
-            {
-                return false;
-            }
         }
+        while (await poll.NextAsync(cancellationToken));
+        return false;
     }
 
     private async Task<bool> PutBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)

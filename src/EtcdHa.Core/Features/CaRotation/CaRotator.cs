@@ -232,16 +232,12 @@ internal sealed class CaRotator(
     // A cluster that is mended and changed at once leaves nobody knowing what went wrong.
     private async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
-        while ((await quorumGuard.ObserveAsync([], cancellationToken)).Quorum.Problems is { Count: > 0 } problems)
+        // An election or a busy member is no reason to refuse.
+        ClusterView view = await new Poll(clock, settings.HealthyTimeout, settings.Pause).UntilAsync(
+            () => quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
+        if (view.Quorum.Problems is { Count: > 0 } problems)
         {
-            // An election, or a busy member, is no reason.
-            if (clock.GetElapsedTime(start) >= settings.HealthyTimeout)
-            {
-                throw new EtcdClusterException("ClusterNotRight", topology, string.Join("; ", problems)) { Subject = topology };
-            }
-
-            await Task.Delay(settings.Pause, clock, cancellationToken);
+            throw new EtcdClusterException("ClusterNotRight", topology, string.Join("; ", problems)) { Subject = topology };
         }
     }
 

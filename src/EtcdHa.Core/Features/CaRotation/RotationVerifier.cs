@@ -36,22 +36,9 @@ internal sealed class RotationVerifier(
     /// <exception cref="EtcdClusterException"><c>AuthorityNotProven</c>.</exception>
     public async Task<IReadOnlyList<EtcdAuthorityProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
-        while (true)
-        {
-            (IReadOnlyList<EtcdAuthorityProbe> verification, string? wrong) = await TryAsync(member, cancellationToken);
-            if (wrong is null)
-            {
-                return verification;
-            }
-
-            if (clock.GetElapsedTime(start) >= time)
-            {
-                throw new EtcdClusterException("AuthorityNotProven", member, wrong);
-            }
-
-            await Task.Delay(settings.Pause, clock, cancellationToken);
-        }
+        (IReadOnlyList<EtcdAuthorityProbe> probes, string? wrong) = await new Poll(clock, time, settings.Pause).UntilAsync(
+            () => TryAsync(member, cancellationToken), result => result.Wrong is null, cancellationToken);
+        return wrong is null ? probes : throw new EtcdClusterException("AuthorityNotProven", member, wrong);
     }
 
     public void Dispose() => _probes.Dispose();

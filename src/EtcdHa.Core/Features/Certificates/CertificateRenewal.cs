@@ -249,9 +249,9 @@ internal sealed class CertificateRenewal(
         using EtcdClientCredentials peer = ClientCertificateFiles.Read(
             _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
         await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, settings.ServedTime, settings.Pause);
         EtcdMember[] refusing = [.. topology.Members.Where(m => m.Name != member.Name)];
-        while (true)
+        do
         {
             bool[] refused = await Task.WhenAll(refusing.Select(m => IsRefusedAsync(host, m, peer, cancellationToken)));
             refusing = [.. refusing.Where((_, i) => refused[i])];
@@ -259,15 +259,10 @@ internal sealed class CertificateRenewal(
             {
                 return;
             }
-
-            if (clock.GetElapsedTime(start) >= settings.ServedTime)
-            {
-                string names = string.Join(", ", refusing.Select(m => m.Name));
-                throw new EtcdCertificateException("PeerCertificateRefused", member, names) { Subject = member };
-            }
-
-            await Task.Delay(settings.Pause, clock, cancellationToken);
         }
+        while (await poll.NextAsync(cancellationToken));
+        string names = string.Join(", ", refusing.Select(m => m.Name));
+        throw new EtcdCertificateException("PeerCertificateRefused", member, names) { Subject = member };
     }
 
     // One that does not answer refuses nobody.
@@ -362,7 +357,7 @@ internal sealed class CertificateRenewal(
         // With an old server certificate that has ended nobody can ask it.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, settings.HealthTime, settings.Pause);
         while (true)
         {
             IReadOnlyList<ShownCertificate> shown = await ShownAsync(member, cancellationToken);
@@ -377,25 +372,22 @@ internal sealed class CertificateRenewal(
                 .Concat(rows.Where(r => !r.Healthy && servedBefore.Contains(r.Member!.Name))
                     .Select(r => $"{r.Member} served before and does not now: {r.Error}"))
                 .FirstOrDefault();
-            TimeSpan waited = clock.GetElapsedTime(start);
             if (other is null && why is null)
             {
                 return serials;
             }
 
-            if (other is not null && waited >= settings.ServedTime)
+            if (other is not null && poll.Elapsed >= settings.ServedTime)
             {
                 throw new EtcdCertificateException(
                     "CertificateNotServed", member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
                 { Subject = member };
             }
 
-            if (waited >= settings.HealthTime)
+            if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException("RenewalNotProven", member, settings.HealthTime.TotalSeconds, why) { Subject = member };
             }
-
-            await Task.Delay(settings.Pause, clock, cancellationToken);
         }
     }
 

@@ -129,11 +129,11 @@ internal sealed class ApiServerHost(
     public async Task<string?> WaitAsync(
         IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
-        (long seenAt, bool isKubeletRestarted) = (start, false);
-        while (true)
+        var poll = new Poll(clock, timeout, ApiServerRollout.Pause);
+        (long seenAt, bool isKubeletRestarted) = (clock.GetTimestamp(), false);
+        string? why;
+        do
         {
-            string? why;
             try
             {
                 HostApiServer now = await session.QueryAsync(HostApiServer.Query, cancellationToken);
@@ -156,14 +156,9 @@ internal sealed class ApiServerHost(
             {
                 why = e.Message;
             }
-
-            if (why is null || clock.GetElapsedTime(start) >= timeout)
-            {
-                return why;
-            }
-
-            await Task.Delay(ApiServerRollout.Pause, clock, cancellationToken);
         }
+        while (why is not null && await poll.NextAsync(cancellationToken));
+        return why;
     }
 
     // A kubelet that has not reached an API server since it started deletes no pod, so the new static pod waits for the old one forever.

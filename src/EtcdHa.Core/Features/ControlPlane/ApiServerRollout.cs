@@ -1,3 +1,5 @@
+using EtcdHa.Core.Host;
+
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>What a rollout needs to know about an API server.</summary>
@@ -85,16 +87,14 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
     private async Task WaitUntilNotLastAsync(IApiServer server, CancellationToken cancellationToken)
     {
         IApiServer[] others = [.. servers.Where(other => other.HostName != server.HostName)];
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, timeout, Pause);
         while (!(await Task.WhenAll(others.Select(other => other.IsReadyAsync(cancellationToken)))).Contains(true)
             && await server.IsReadyAsync(cancellationToken) != false)
         {
-            if (clock.GetElapsedTime(start) >= timeout)
+            if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdHostException("ApiServerLastReady", server.HostName) { Subject = server.HostName };
             }
-
-            await Task.Delay(Pause, clock, cancellationToken);
         }
     }
 }

@@ -304,21 +304,10 @@ internal sealed class ClusterMembership(
 
     private bool Serves(ClusterView view) => view.Find(Member) is { Service: EtcdMemberService.Serving };
 
-    // The last look, where the time is over.
-    private async Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isRight, CancellationToken cancellationToken)
-    {
-        long start = clock.GetTimestamp();
-        while (true)
-        {
-            ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
-            if (isRight(view) || clock.GetElapsedTime(start) >= settings.HealthTimeout)
-            {
-                return view;
-            }
-
-            await Task.Delay(settings.QuorumGuard.Pause, clock, cancellationToken);
-        }
-    }
+    // Returns the last view if the timeout expires.
+    private Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isReached, CancellationToken cancellationToken)
+        => new Poll(clock, settings.HealthTimeout, settings.QuorumGuard.Pause).UntilAsync(
+            () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
     // The new address may be another machine's. And a member that is stopped would not start there.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
@@ -392,7 +381,7 @@ internal sealed class ClusterMembership(
 
     private async Task<EtcdQuorumMember> AwaitDataAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, limit, settings.QuorumGuard.Pause);
         while (true)
         {
             ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
@@ -408,12 +397,10 @@ internal sealed class ClusterMembership(
                 ? string.Create(CultureInfo.InvariantCulture, $"{has} of {desired} entries, {100 * has / Math.Max(1, desired)} %")
                 : found?.Reason ?? "the cluster does not tell of it";
             events.Progress(Member, $"Waiting until it has the cluster's data: {how}");
-            if (clock.GetElapsedTime(start) >= limit)
+            if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException("EtcdNotCaughtUp", Member.Name, limit.TotalSeconds, how) { Subject = Member };
             }
-
-            await Task.Delay(settings.QuorumGuard.Pause, clock, cancellationToken);
         }
     }
 }

@@ -421,35 +421,25 @@ internal sealed class ClusterRestore(
     // A snapshot has the alarms that were on, raised by members that are no more: with NOSPACE the cluster would take no write.
     private async Task DisarmAsync(CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
-        while (clock.GetElapsedTime(start) < settings.HealthTimeout)
+        IReadOnlyList<EtcdEndpointHealth> rows = await new Poll(clock, settings.HealthTimeout, settings.QuorumGuard.Pause).UntilAsync(
+            () => health.CheckAsync(_desired, cancellationToken), now => now.Any(r => r.Healthy || r.Alarms.Count > 0), cancellationToken);
+        if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is not { } armed)
         {
-            IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(_desired, cancellationToken);
-            if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is { } armed)
-            {
-                string alarms = string.Join(", ", armed.Alarms);
-                long quota = armed.DbSizeQuota ?? EtcdQuota.Of(_desired, armed.Member!);
-                if (armed.DbSize >= quota)
-                {
-                    throw new EtcdClusterException("RestoredWithoutSpace", _desired, alarms, armed.DbSize, quota) { Subject = _desired };
-                }
+            return;
+        }
 
-                events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
-                foreach ((string id, EtcdAlarmKind alarm)
-                    in await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
-                {
-                    await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
-                }
+        string alarms = string.Join(", ", armed.Alarms);
+        long quota = armed.DbSizeQuota ?? EtcdQuota.Of(_desired, armed.Member!);
+        if (armed.DbSize >= quota)
+        {
+            throw new EtcdClusterException("RestoredWithoutSpace", _desired, alarms, armed.DbSize, quota) { Subject = _desired };
+        }
 
-                return;
-            }
-
-            if (rows.Any(r => r.Healthy))
-            {
-                return;
-            }
-
-            await Task.Delay(settings.QuorumGuard.Pause, clock, cancellationToken);
+        events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
+        foreach ((string id, EtcdAlarmKind alarm)
+            in await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
+        {
+            await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
         }
     }
 

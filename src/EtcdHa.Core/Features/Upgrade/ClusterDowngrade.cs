@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Upgrade;
@@ -20,7 +21,7 @@ internal static class ClusterDowngrade
     public static async Task SetAsync(
         IEtcdClusterClient health, EtcdTopology topology, Version? target, TimeProvider clock, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
+        var poll = new Poll(clock, Patience, TimeSpan.FromMilliseconds(500));
         (long? answered, EtcdClusterException? refusal) = (null, null);
         while (true)
         {
@@ -35,7 +36,7 @@ internal static class ClusterDowngrade
             bool isTaken = rows.Any(r => r.DowngradeTarget is not null) == target is not null;
             refusal = isTaken ? null : refusal;
             bool isDoubtful = answered is { } at && clock.GetElapsedTime(at) < Doubt;
-            if (refusal is null ? clock.GetElapsedTime(start) >= Patience : !isDoubtful)
+            if (refusal is null ? poll.IsExpired : !isDoubtful)
             {
                 string why = string.Join("; ", open.Select(r => r.HasQuorum == true
                     ? $"{r.Member} has data of etcd {r.StorageVersion}" : $"{r.Member}: {r.Error}").DefaultIfEmpty("no member serves"));
@@ -57,7 +58,7 @@ internal static class ClusterDowngrade
                 answered = clock.GetTimestamp();
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(500), clock, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
         }
     }
 

@@ -215,18 +215,13 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public static async Task<bool> FollowsAsync(
         IEtcdClusterClient health, EtcdTopology topology, TimeProvider clock, CancellationToken cancellationToken)
     {
-        long start = clock.GetTimestamp();
-        while (true)
+        return await new Poll(clock, FollowTime, TimeSpan.FromSeconds(1)).UntilAsync(FollowsNowAsync, yes => yes, cancellationToken);
+
+        async Task<bool> FollowsNowAsync()
         {
             string? version = await health.ClusterVersionAsync(topology, topology.Members[0], cancellationToken);
-            bool follows = version?.StartsWith($"{VersionOf(topology)?.ToString(2)}.", StringComparison.Ordinal) == true
+            return version?.StartsWith($"{VersionOf(topology)?.ToString(2)}.", StringComparison.Ordinal) == true
                 && (await health.CheckAsync(topology, cancellationToken)).All(row => row.DowngradeTarget is null);
-            if (follows || clock.GetElapsedTime(start) >= FollowTime)
-            {
-                return follows;
-            }
-
-            await Task.Delay(TimeSpan.FromSeconds(1), clock, cancellationToken);
         }
     }
 

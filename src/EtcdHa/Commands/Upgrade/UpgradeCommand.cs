@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Upgrade;
@@ -40,11 +39,11 @@ public abstract class UpgradeCommand : PlanCommand
         bool mayDowngrade, CancellationToken cancellationToken)
     {
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = mayDowngrade };
-        long start = Stopwatch.GetTimestamp();
-        while (update.Starting is { } starting && Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(HealthTimeoutSec))
+        var poll = new Poll(TimeProvider.System, TimeSpan.FromSeconds(HealthTimeoutSec), TimeSpan.FromSeconds(1));
+        while (update.Starting is { } starting && !poll.IsExpired)
         {
             cluster.Events.Progress(starting, "Waiting until it serves");
-            await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
+            await poll.PauseAsync(cancellationToken);
             view = await ObserveAsync(cluster, health, cancellationToken);
             update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = mayDowngrade };
         }
