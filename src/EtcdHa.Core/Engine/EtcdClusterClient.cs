@@ -116,7 +116,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         {
             return ClientCertificateFiles.Read(stagingPath, topology, topology.Members[0], EtcdClientIdentity.Healthcheck);
         }
-        catch (EtcdCertificateException e) when (e.ErrorId == "ClientCertificateMissing")
+        catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing)
         {
             if (hosts is not null && await HostCredentials.FindAsync(hosts, topology, cancellationToken) is { } found)
             {

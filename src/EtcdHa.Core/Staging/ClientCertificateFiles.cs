@@ -15,7 +15,7 @@ internal static class ClientCertificateFiles
         string? missing = new[] { caPath, certificatePath, keyPath }.FirstOrDefault(p => !File.Exists(p));
         if (missing is not null)
         {
-            throw new EtcdCertificateException("ClientCertificateMissing", missing);
+            throw new EtcdCertificateException(EtcdError.ClientCertificateMissing, missing);
         }
 
         byte[] key = Open(keyPath, File.ReadAllBytes);
@@ -78,7 +78,7 @@ internal static class ClientCertificateFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdCertificateException(e, "ClientCertificateUnreadable", path, e.Message);
+            throw new EtcdCertificateException(e, EtcdError.ClientCertificateUnreadable, path, e.Message);
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         string[] all = [.. Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))];
         if (all.Length == 0)
         {
-            throw new EtcdCertificateException("CertificateFileEmpty", path, "no certificate in PEM form");
+            throw new EtcdCertificateException(EtcdError.CertificateFileEmpty, path, "no certificate in PEM form");
         }
 
         Request[] requests = [.. topology.Members.SelectMany(m => KubeadmCertificates.LeavesOf(topology, m)
@@ -59,13 +59,13 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
             string all = string.Join("; ", findings);
             string requestPath = folder.RequestPath(member, profile.Name);
             throw new EtcdCertificateException(
-                "CertificateRefused", path, profile.Name, member.Name, all, requestPath, folder.CaCertificatePath);
+                EtcdError.CertificateRefused, path, profile.Name, member.Name, all, requestPath, folder.CaCertificatePath);
         }
 
         string place = folder.CertificatePath(member, profile.Name);
         if (!force && _files.ReadText(place) is { } existing && existing != pem && Findings(existing).Count == 0)
         {
-            throw new EtcdCertificateException("CertificateExists", place, path);
+            throw new EtcdCertificateException(EtcdError.CertificateExists, place, path);
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
         {
-            throw new EtcdCertificateException("CertificateFileEmpty", path, problem);
+            throw new EtcdCertificateException(EtcdError.CertificateFileEmpty, path, problem);
         }
 
         if (!certificate.Extensions.IsCa)
@@ -96,7 +96,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     }
 
     private EtcdCertificateException NotRequested(string pem)
-        => new("CertificateNotRequested", path, CertificateDocument.TryRead(pem, out _)?.Subject, folder.Path);
+        => new(EtcdError.CertificateNotRequested, path, CertificateDocument.TryRead(pem, out _)?.Subject, folder.Path);
 
     private sealed record Request(EtcdMember Member, CertificateProfile Profile, CertificateKey? Key);
 }

@@ -74,7 +74,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             || (oldCertificate is not null && CertificateDocument.TryRead(oldCertificate, out _)?.Sha256 != imported.Sha256);
         if (differs && !force)
         {
-            throw new EtcdCertificateException("CertificateAuthorityExists", _certificatePath, certificatePath);
+            throw new EtcdCertificateException(EtcdError.CertificateAuthorityExists, _certificatePath, certificatePath);
         }
 
         bool keyChanged = !keepOldKey && ReplaceKey(key);
@@ -107,7 +107,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     internal Pair ReadPair(DateTimeOffset now)
         => FindPair(now)
-            ?? throw new EtcdCertificateException("CertificateAuthorityMissing", _certificatePath);
+            ?? throw new EtcdCertificateException(EtcdError.CertificateAuthorityMissing, _certificatePath);
 
     private Pair? FindPair(DateTimeOffset now)
     {
@@ -116,7 +116,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         if (certificate is null)
         {
             return key is null ? null
-                : throw new EtcdCertificateException("CertificateAuthorityKeyAlone", _keyPath, _certificatePath);
+                : throw new EtcdCertificateException(EtcdError.CertificateAuthorityKeyAlone, _keyPath, _certificatePath);
         }
 
         Refuse(CertificateChecks.CheckCa(certificate, key, now), _certificatePath, _keyPath);
@@ -166,7 +166,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdCertificateException(e, "CertificateFileUnreadable", path, e.Message);
+            throw new EtcdCertificateException(e, EtcdError.CertificateFileUnreadable, path, e.Message);
         }
     }
 
@@ -191,7 +191,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             _ => ("a key in DER", $"openssl pkey -inform DER -in {input} -out {output}"),
         };
         CryptographicOperations.ZeroMemory(bytes);
-        throw new EtcdCertificateException("CertificateFileBinary", path, form, command);
+        throw new EtcdCertificateException(EtcdError.CertificateFileBinary, path, form, command);
     }
 
     private static X509ContentType TypeOf(byte[] bytes)

@@ -158,12 +158,12 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         if (CertificateChecks.WhyNotToSign(ca.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
         {
-            throw new EtcdCertificateException("CertificateNamesForbidden", member, folder.CaCertificatePath, reason);
+            throw new EtcdCertificateException(EtcdError.CertificateNamesForbidden, member, folder.CaCertificatePath, reason);
         }
     }
 
     private EtcdCertificateException NoCaKey(IEnumerable<string> desired)
-        => new("CertificateAuthorityKeyMissing", folder.CaKeyPath, member.Name,
+        => new(EtcdError.CertificateAuthorityKeyMissing, folder.CaKeyPath, member.Name,
             string.Join(", ", desired));
 
     private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
@@ -193,7 +193,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         if (folder.KeysWereRemoved(member))
         {
-            throw new EtcdCertificateException("CertificateKeysRemoved", member, folder.CertificatesFolder(member));
+            throw new EtcdCertificateException(EtcdError.CertificateKeysRemoved, member, folder.CertificatesFolder(member));
         }
 
         RefuseFindings(ca, leaves);
@@ -212,7 +212,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         if (wrong.Length > 0)
         {
             string list = string.Concat(wrong.Select(w => "\n  " + w));
-            throw new EtcdCertificateException("CertificateSetWrong", member, folder.CertificatesFolder(member), list);
+            throw new EtcdCertificateException(EtcdError.CertificateSetWrong, member, folder.CertificatesFolder(member), list);
         }
     }
 

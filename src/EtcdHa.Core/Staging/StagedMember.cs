@@ -64,7 +64,7 @@ internal static class StagedMember
                 ],
             }
             : throw new EtcdCertificateException(
-                "ClientFilesWrong", folder.CertificatesFolder(member), string.Join("; ", findings))
+                EtcdError.ClientFilesWrong, folder.CertificatesFolder(member), string.Join("; ", findings))
             {
                 Subject = member,
             };
@@ -79,7 +79,7 @@ internal static class StagedMember
         {
             string path = folder.HostFilePath(member, name);
             return new StagedFile(name, folder.Files.Read(path) ?? throw (name == KubeadmCertificates.CaKeyFile
-                ? new EtcdStagingException("StagingCaKeyMissing", path, member.Name)
+                ? new EtcdStagingException(EtcdError.StagingCaKeyMissing, path, member.Name)
                 : Missing(path, maker, member)));
         })];
     }
@@ -124,5 +124,5 @@ internal static class StagedMember
         => folder.Files.ReadText(path) is { } pem ? new(pem, File.GetLastWriteTimeUtc(path)) : null;
 
     private static EtcdStagingException Missing(string path, string command, EtcdMember member)
-        => new("StagingFileMissing", path, member.Name, command);
+        => new(EtcdError.StagingFileMissing, path, member.Name, command);
 }

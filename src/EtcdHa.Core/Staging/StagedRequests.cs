@@ -33,7 +33,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         if (replacement == CertificateReplacement.None && wrong.Length > 0)
         {
             string list = string.Concat(wrong.Select(w => "\n  " + w));
-            throw new EtcdCertificateException("CertificateRequestsWrong", member, folder.CertificatesFolder(member), list);
+            throw new EtcdCertificateException(EtcdError.CertificateRequestsWrong, member, folder.CertificatesFolder(member), list);
         }
 
         bool replacesAll = replacement == CertificateReplacement.All;

@@ -70,7 +70,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         if (!_files.Exists(key))
         {
             throw new EtcdCertificateException(
-                "CertificateAuthorityKeyMissing", key, topology, string.Join(", ", KubeadmCertificates.LeafNames));
+                EtcdError.CertificateAuthorityKeyMissing, key, topology, string.Join(", ", KubeadmCertificates.LeafNames));
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     {
         if (Names.FirstOrDefault(name => Certificate(name).Length == 0) is { } missing)
         {
-            throw new EtcdCertificateException("CertificateAuthorityMissing", folder.CaPath(missing, ".crt"));
+            throw new EtcdCertificateException(EtcdError.CertificateAuthorityMissing, folder.CaPath(missing, ".crt"));
         }
 
         Keep();

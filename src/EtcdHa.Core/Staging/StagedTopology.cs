@@ -22,14 +22,15 @@ internal static class StagedTopology
         {
             return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }
                 : (staged.ClusterId ?? topology.ClusterId) == topology.ClusterId ? topology
-                : throw new EtcdStagingException("StagingClusterIdDiffers", stagingPath, staged.ClusterId, topology.ClusterId, refresh);
+                : throw new EtcdStagingException(
+                    EtcdError.StagingClusterIdDiffers, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
         // The cluster ID goes with the token.
         string? clusterId = staged.ClusterId ?? (IsUndecided(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
-            : throw new EtcdStagingException("StagingTokenDiffers", stagingPath, NameOf(staged), NameOf(topology), refresh);
+            : throw new EtcdStagingException(EtcdError.StagingTokenDiffers, stagingPath, NameOf(staged), NameOf(topology), refresh);
     }
 
     /// <summary>The topology with the CA key host that its staged copy records, if it names none itself.</summary>
@@ -47,14 +48,14 @@ internal static class StagedTopology
         EtcdTopology? staged = Find(stagingPath);
         return staged is null || IsSameCluster(staged, topology)
             ? staged
-            : throw new EtcdStagingException("StagingFolderForeign", stagingPath, staged, topology);
+            : throw new EtcdStagingException(EtcdError.StagingFolderForeign, stagingPath, staged, topology);
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: there is none.</exception>
     public static EtcdTopology Read(string stagingPath)
     {
         string path = new StagingFolder(stagingPath).TopologyPath;
-        return Find(stagingPath) ?? throw new EtcdStagingException("StagingTopologyMissing", path);
+        return Find(stagingPath) ?? throw new EtcdStagingException(EtcdError.StagingTopologyMissing, path);
     }
 
     /// <summary>Tells whether two topologies say the same, whether or not they are one object.</summary>
@@ -70,7 +71,7 @@ internal static class StagedTopology
     {
         if (IsUndecided(topology))
         {
-            throw new EtcdStagingException("StagingTokenMissing", topology);
+            throw new EtcdStagingException(EtcdError.StagingTokenMissing, topology);
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
         if (existing is not null && !replace)
         {
-            throw new EtcdStagingException("StagingFileAppeared", path);
+            throw new EtcdStagingException(EtcdError.StagingFileAppeared, path);
         }
 
         if (isIgnoredByGit)
@@ -225,7 +225,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
         catch (IOException) when (!overwrite && File.Exists(path))
         {
-            throw new EtcdStagingException("StagingFileAppeared", path);
+            throw new EtcdStagingException(EtcdError.StagingFileAppeared, path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -290,7 +290,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         UnixFileMode mode = File.GetUnixFileMode(root);
         if (mode.HasFlag(UnixFileMode.OtherWrite))
         {
-            throw new EtcdStagingException("StagingFolderOpen", root);
+            throw new EtcdStagingException(EtcdError.StagingFolderOpen, root);
         }
 
         if (!OperatingSystem.IsLinux() || FolderOwner.Of(root) is not var (user, group))
@@ -300,12 +300,12 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
         if (!FolderOwner.IsOwnUser(user))
         {
-            throw new EtcdStagingException("StagingFolderOfOther", root, user);
+            throw new EtcdStagingException(EtcdError.StagingFolderOfOther, root, user);
         }
 
         if (mode.HasFlag(UnixFileMode.GroupWrite) && !FolderOwner.IsOwnGroup(group))
         {
-            throw new EtcdStagingException("StagingFolderOfGroup", root, group);
+            throw new EtcdStagingException(EtcdError.StagingFolderOfGroup, root, group);
         }
     }
 
@@ -313,7 +313,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     {
         if (IsFolder(folder) == false)
         {
-            throw new EtcdStagingException("StagingPathIsFile", folder);
+            throw new EtcdStagingException(EtcdError.StagingPathIsFile, folder);
         }
     }
 
@@ -325,7 +325,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
     private static bool IsFile(string path) => IsFolder(path) switch
     {
-        true => throw new EtcdStagingException("StagingPathIsFolder", path),
+        true => throw new EtcdStagingException(EtcdError.StagingPathIsFolder, path),
         false => true,
         null => false,
     };
@@ -337,7 +337,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         FileAttributes found = info.Attributes;
         return (int)found == -1 ? null
             : found.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null
-                ? throw new EtcdStagingException("StagingPathIsLink", path)
+                ? throw new EtcdStagingException(EtcdError.StagingPathIsLink, path)
             : found.HasFlag(FileAttributes.Directory);
     }
 
@@ -368,5 +368,6 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     }
 
     private static EtcdStagingException Failed(string path, Exception e)
-        => new(e, e is UnauthorizedAccessException ? "StagingAccessDenied" : "StagingAccessFailed", path, e.Message) { Subject = path };
+        => new(e, e is UnauthorizedAccessException ? EtcdError.StagingAccessDenied : EtcdError.StagingAccessFailed, path, e.Message)
+        { Subject = path };
 }

@@ -212,7 +212,7 @@ internal sealed class StagingFolder
             || KubeadmCertificates.LeafNames.Any(name => Files.Exists(Join(Path, $"{CertificatesName}/{name}.key")));
         if (hasHostsFiles && !Files.Exists(TopologyPath))
         {
-            throw new EtcdStagingException("StagingFolderOfHost", Path);
+            throw new EtcdStagingException(EtcdError.StagingFolderOfHost, Path);
         }
     }
 
@@ -254,5 +254,5 @@ internal sealed class StagingFolder
     private string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
             ? Join(Path, name)
-            : throw new EtcdStagingException("StagingMemberNameInvalid", member);
+            : throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
 }

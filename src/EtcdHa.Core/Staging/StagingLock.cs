@@ -27,7 +27,7 @@ internal sealed class StagingLock : IDisposable
 
         EtcdRunJournal? holder = WorkstationJournal.Read(stagingPath).FirstOrDefault(r => r.State == EtcdRunState.Running);
         string who = holder is null ? "another process" : RunText.Who(holder);
-        throw new EtcdLockException("StagingLocked", stagingPath, who) { Subject = stagingPath, Holder = holder };
+        throw new EtcdLockException(EtcdError.StagingLocked, stagingPath, who) { Subject = stagingPath, Holder = holder };
     }
 
     /// <returns>The lock; null when another process holds it.</returns>

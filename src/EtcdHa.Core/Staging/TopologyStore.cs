@@ -62,7 +62,7 @@ internal static class TopologyStore
 
         // If the smallest edit is not enough, the second attempt also rewrites values that the file only spells differently.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
-            ?? throw new EtcdStagingException("TopologyFileUnwritable", path, "its YAML layout cannot be edited in place");
+            ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "its YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
 
         string? Edit(YamlTree before)
@@ -116,7 +116,7 @@ internal static class TopologyStore
         }
         else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {
-            Update(path, _ => replace ? topology : throw new EtcdStagingException("TopologyFileExists", path));
+            Update(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.TopologyFileExists, path));
         }
 
         if (withSchema)

@@ -18,7 +18,7 @@ internal static class WorkstationFile
         string? existing = replace && !File.Exists(path) ? null : Find(path);
         if (!replace && existing is not null && existing != text)
         {
-            throw new EtcdStagingException("TopologyFileExists", path);
+            throw new EtcdStagingException(EtcdError.TopologyFileExists, path);
         }
 
         WriteAtomically(path, text);
@@ -71,7 +71,7 @@ internal static class WorkstationFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, "TopologyFileUnwritable", path, e.Message);
+            throw new EtcdStagingException(e, EtcdError.TopologyFileUnwritable, path, e.Message);
         }
     }
 
@@ -82,5 +82,5 @@ internal static class WorkstationFile
         return reader.CurrentEncoding;
     }
 
-    private static EtcdTopologyException Unreadable(Exception e, string path) => new(e, "TopologyFileUnreadable", path, e.Message);
+    private static EtcdTopologyException Unreadable(Exception e, string path) => new(e, EtcdError.TopologyFileUnreadable, path, e.Message);
 }

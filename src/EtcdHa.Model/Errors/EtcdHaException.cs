@@ -8,15 +8,19 @@ namespace EtcdHa;
 /// <param name="cause">The exception behind it, if there is one.</param>
 /// <param name="errorId">The resource key.</param>
 /// <param name="arguments">What fills the text's placeholders; never a secret.</param>
-public abstract class EtcdHaException(Exception? cause, string errorId, object?[] arguments) : Exception(Format(errorId, arguments), cause)
+public abstract class EtcdHaException(Exception? cause, EtcdError errorId, object?[] arguments)
+    : Exception(Format($"{errorId}", arguments), cause)
 {
     private static readonly ResourceManager Texts = new("EtcdHa.Errors.Errors", typeof(EtcdHaException).Assembly);
 
-    /// <summary>Stable, readable id, the first part of the ErrorRecord's FullyQualifiedErrorId.</summary>
-    public string ErrorId { get; } = errorId;
+    /// <summary>Which error this is.</summary>
+    public EtcdError Id { get; } = errorId;
+
+    /// <summary>The name of <see cref="Id"/>, which is the first part of the ErrorRecord's FullyQualifiedErrorId.</summary>
+    public string ErrorId => Id.ToString();
 
     /// <summary>What to do next, in one or two sentences.</summary>
-    public string RecommendedAction { get; } = Format(errorId + ".Action", arguments);
+    public string RecommendedAction { get; } = Format($"{errorId}.Action", arguments);
 
     /// <summary>What the error is about, the ErrorRecord's target: a member, host, path or value. Where nothing else is said, the first
     /// thing the text names.</summary>

@@ -42,7 +42,7 @@ public sealed record EtcdSshTarget : EtcdSshOptions
             || (int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number is >= 1 and <= 65535);
         if (host.Length == 0 || UserName?.Length == 0 || !portValid || host.Any(c => char.IsWhiteSpace(c) || c is '/' or '\'' or ','))
         {
-            throw new EtcdTopologyException("SshTargetInvalid", target);
+            throw new EtcdTopologyException(EtcdError.SshTargetInvalid, target);
         }
 
         HostName = host;

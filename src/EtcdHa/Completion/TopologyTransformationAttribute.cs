@@ -27,7 +27,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         const string Deserialized = "Deserialized.EtcdHa.";
         if ((inputData as PSObject)?.TypeNames.FirstOrDefault(n => n.StartsWith(Deserialized, StringComparison.Ordinal)) is { } type)
         {
-            throw new EtcdTopologyException("TopologyDeserialized", type[Deserialized.Length..]);
+            throw new EtcdTopologyException(EtcdError.TopologyDeserialized, type[Deserialized.Length..]);
         }
 
         string? path = inputData.Unwrapped() switch

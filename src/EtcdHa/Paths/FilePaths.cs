@@ -83,7 +83,7 @@ internal static class FilePaths
         }
     }
 
-    private static EtcdStagingException NotFound(string path, Exception? cause) => new(cause, "PathNotFound", path);
+    private static EtcdStagingException NotFound(string path, Exception? cause) => new(cause, EtcdError.PathNotFound, path);
 
-    private static EtcdStagingException NotFileSystem(string path, Exception? cause) => new(cause, "PathNotFileSystem", path);
+    private static EtcdStagingException NotFileSystem(string path, Exception? cause) => new(cause, EtcdError.PathNotFileSystem, path);
 }

@@ -70,7 +70,7 @@ internal sealed record FakeHealth : IEtcdClusterClient
     public Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken)
     {
         Leader = Moves(topology.Members[int.Parse(targetId, CultureInfo.InvariantCulture)].Name)
-            ?? throw new EtcdClusterException("EtcdLeaderNotMoved", leader, "timed out");
+            ?? throw new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, leader, "timed out");
         return Task.CompletedTask;
     }
 

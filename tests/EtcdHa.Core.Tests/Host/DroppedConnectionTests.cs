@@ -154,9 +154,9 @@ public sealed class DroppedConnectionTests
         {
             OnCommand = command => command == 1 ? new SshFault { BreakInputAt = 5 } : null,
             OnConnect = connection => connection != 2 ? null
-                : errorId == "SshLoginRefused" ? new EtcdSshAuthenticationException(errorId, "x", "y", "z", "")
-                : errorId == "SshHostKeyChanged" ? new EtcdSshHostKeyException(errorId, "x", "y", "z", "a", "b", "c", "d", "e", "f")
-                : new EtcdSshException(errorId, "x", "y"),
+                : errorId == "SshLoginRefused" ? new EtcdSshAuthenticationException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "")
+                : errorId == "SshHostKeyChanged" ? new EtcdSshHostKeyException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "a", "b", "c", "d", "e", "f")
+                : new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y"),
         };
         await using HostSession session = await OpenAsync(connector);
 
@@ -180,7 +180,7 @@ public sealed class DroppedConnectionTests
     [InlineData("SshConnectTimeout", 1)]
     public async Task A_host_that_hangs_up_while_connecting_is_tried_again_and_one_that_is_not_there_is_told_at_once(string errorId, int attempts)
     {
-        FaultySshConnector connector = new(FakeSshTransport.Broken()) { OnConnect = _ => new EtcdSshException(errorId, "x", "y") };
+        FaultySshConnector connector = new(FakeSshTransport.Broken()) { OnConnect = _ => new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y") };
 
         Assert.Equal(errorId, (await Assert.ThrowsAsync<EtcdSshException>(() => OpenAsync(connector))).ErrorId);
 

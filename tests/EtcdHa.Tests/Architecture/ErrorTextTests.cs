@@ -17,17 +17,7 @@ public partial class ErrorTextTests
             .Select(file => (file, File.ReadAllText(file))),
     ];
 
-    [Fact]
-    public void Every_id_that_is_thrown_has_a_message_and_an_action()
-    {
-        IReadOnlyList<Thrown> thrown = ThrownErrors();
-        Assert.NotEmpty(thrown);
-        Assert.All(thrown, error =>
-        {
-            Assert.True(Texts.ContainsKey(error.Id), $"{error.File}: no text '{error.Id}'");
-            Assert.True(Texts.ContainsKey(error.Id + ".Action"), $"{error.File}: no text '{error.Id}.Action'");
-        });
-    }
+    private static readonly HashSet<string> Used = [.. Sources.SelectMany(source => Use().Matches(source.Text)).Select(use => use.Groups[1].Value)];
 
     [Fact]
     public void Every_message_has_an_action_and_every_action_a_message() => Assert.All(Texts.Keys, key =>
@@ -36,7 +26,7 @@ public partial class ErrorTextTests
     [Fact]
     public void No_text_is_unused() => Assert.All(
         Texts.Keys.Where(key => !key.Contains('.')),
-        id => Assert.True(Sources.Any(source => source.Text.Contains($"\"{id}\"", StringComparison.Ordinal)), $"'{id}' is never thrown"));
+        id => Assert.True(Used.Contains(id), $"'{id}' is never thrown"));
 
     [Fact]
     public void No_text_asks_for_an_argument_that_is_not_given() => Assert.All(ThrownErrors().Where(e => e.Arguments is not null), error =>
@@ -118,8 +108,11 @@ public partial class ErrorTextTests
 
     private sealed record Thrown(string File, string Id, int? Arguments);
 
-    [GeneratedRegex(@"new Etcd\w*Exception\(\s*(?:[a-zA-Z_.]+,\s*)?""(?<id>\w+)""", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"new Etcd\w*Exception\(\s*(?:[a-z_][\w.]*,\s*)?EtcdError\.(?<id>\w+)", RegexOptions.ExplicitCapture)]
     private static partial Regex Throw();
+
+    [GeneratedRegex(@"\bEtcdError\.(\w+)")]
+    private static partial Regex Use();
 
     [GeneratedRegex(@"\{([0-9]+)(?::[^}]*)?\}")]
     private static partial Regex Placeholder();

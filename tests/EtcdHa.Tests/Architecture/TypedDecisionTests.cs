@@ -38,7 +38,7 @@ public sealed partial class TypedDecisionTests
     [Fact]
     public void Every_error_whose_class_gives_no_category_has_one_in_the_table() => Assert.Equal(
         Sources.SelectMany(source => FileError().Matches(source.Text)).SelectMany(match => match.Groups["id"].Captures).Select(id => id.Value).Distinct().Order(StringComparer.Ordinal),
-        ErrorRecords.Categories.Keys.Order(StringComparer.Ordinal));
+        ErrorRecords.Categories.Keys.Select(id => id.ToString()).Order(StringComparer.Ordinal));
 
     // A part of such a text, or the whole of it beside a literal. An ErrorId is stable: as a whole it may be compared.
     [GeneratedRegex(
@@ -47,6 +47,6 @@ public sealed partial class TypedDecisionTests
     private static partial Regex TextRead();
 
     // Also where a method that returns one says only new(…).
-    [GeneratedRegex(@"Etcd(?:Staging|Plan)Exception(?:\(|\s+\w+\([^)]*\)\s*=>\s*new\()[^"";{]*""(?<id>\w+)""(?:\s*:\s*""(?<id>\w+)"")?", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"Etcd(?:Staging|Plan)Exception(?:\(|\s+\w+\([^)]*\)\s*=>\s*new\()[^"";{]*?EtcdError\.(?<id>\w+)(?:\s*:\s*EtcdError\.(?<id>\w+))?", RegexOptions.ExplicitCapture)]
     private static partial Regex FileError();
 }

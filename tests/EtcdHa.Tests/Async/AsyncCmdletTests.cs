@@ -40,7 +40,7 @@ public sealed class AsyncCmdletTests : IDisposable
             pipeline.WriteWarning("warning");
             pipeline.WriteInformation(new InformationRecord("information", "test"));
             pipeline.WriteProgress(new ProgressRecord(7, "activity", "status") { RecordType = ProgressRecordType.Completed });
-            pipeline.WriteError(ErrorRecords.From(new EtcdTopologyException("SshTargetInvalid", "x"), "x"));
+            pipeline.WriteError(ErrorRecords.From(new EtcdTopologyException(EtcdError.SshTargetInvalid, "x"), "x"));
             return Task.CompletedTask;
         });
         Assert.Contains("verbose", result.Verbose);
@@ -191,7 +191,7 @@ public sealed class AsyncCmdletTests : IDisposable
         {
             Work = async (pipeline, token) =>
             {
-                pipeline.WriteError(ErrorRecords.From(new EtcdTopologyException("SshTargetInvalid", "x"), "x"));
+                pipeline.WriteError(ErrorRecords.From(new EtcdTopologyException(EtcdError.SshTargetInvalid, "x"), "x"));
                 await Task.Delay(Timeout.Infinite, token);
             },
         };
@@ -260,7 +260,7 @@ public sealed class AsyncCmdletTests : IDisposable
         {
             pipeline.WriteObject("before");
             await Task.Yield();
-            throw new EtcdTopologyException("SshTargetInvalid", "x") { Subject = "x" };
+            throw new EtcdTopologyException(EtcdError.SshTargetInvalid, "x") { Subject = "x" };
         });
         Assert.Equal("before", result.Output[0].BaseObject);
         var error = (ErrorRecord)result.Output[1].BaseObject;
@@ -274,7 +274,7 @@ public sealed class AsyncCmdletTests : IDisposable
     {
         ScriptResult result = Run(
             "try { Invoke-Pump $probe } catch [EtcdHa.EtcdTopologyException] { 'caught' }",
-            (_, _) => throw new EtcdTopologyException("SshTargetInvalid", "x"));
+            (_, _) => throw new EtcdTopologyException(EtcdError.SshTargetInvalid, "x"));
         Assert.Equal("caught", result.RequireNoErrors().Text());
     }
 
@@ -305,7 +305,7 @@ public sealed class AsyncCmdletTests : IDisposable
         ScriptResult result = Run("try { Invoke-Pump $probe } catch { }", (pipeline, _) =>
         {
             pipeline.WriteProgress(new ProgressRecord(7, "activity", "status"));
-            throw new EtcdTopologyException("SshTargetInvalid", "x");
+            throw new EtcdTopologyException(EtcdError.SshTargetInvalid, "x");
         });
         Assert.Equal(ProgressRecordType.Completed, result.Progress.Last(p => p.ActivityId == 7).RecordType);
     }

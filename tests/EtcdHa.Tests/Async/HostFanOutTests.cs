@@ -17,7 +17,7 @@ public sealed class HostFanOutTests : IDisposable
         {
             if (host == "b1")
             {
-                throw new EtcdCertificateException("EtcdTrustInvalid");
+                throw new EtcdCertificateException(EtcdError.EtcdTrustInvalid);
             }
 
             output.Write(host);
@@ -46,7 +46,7 @@ public sealed class HostFanOutTests : IDisposable
             isDone.TrySetResult();
             if (host == "failed")
             {
-                throw new EtcdStagingException("PathNotFound", host);
+                throw new EtcdStagingException(EtcdError.PathNotFound, host);
             }
         });
         Assert.Equal(
@@ -120,7 +120,7 @@ public sealed class HostFanOutTests : IDisposable
         ScriptResult result = Run(["a", "b"], 2, (_, host, progress, _) =>
         {
             progress.Report("Connecting");
-            return host == "b" ? throw new EtcdStagingException("PathNotFound", "b") : Task.CompletedTask;
+            return host == "b" ? throw new EtcdStagingException(EtcdError.PathNotFound, "b") : Task.CompletedTask;
         });
         int parent = result.Progress[0].ActivityId;
         Assert.Equal("Test", result.Progress[0].Activity);

@@ -5,14 +5,14 @@ namespace EtcdHa.Tests.Errors;
 
 public class ErrorRecordsTests
 {
-    private const string AnyId = "PathNotFound";
+    private const EtcdError AnyId = EtcdError.PathNotFound;
 
     public static TheoryData<EtcdHaException, ErrorCategory> Categories { get; } = new()
     {
         { new EtcdTopologyException(AnyId, "x"), ErrorCategory.InvalidArgument },
         { new EtcdCertificateException(AnyId, "x"), ErrorCategory.InvalidData },
-        { new EtcdStagingException("PathNotFound", "x"), ErrorCategory.ObjectNotFound },
-        { new EtcdStagingException("PathNotFileSystem", "x"), ErrorCategory.InvalidData },
+        { new EtcdStagingException(EtcdError.PathNotFound, "x"), ErrorCategory.ObjectNotFound },
+        { new EtcdStagingException(EtcdError.PathNotFileSystem, "x"), ErrorCategory.InvalidData },
         { new EtcdSshException(AnyId, "x"), ErrorCategory.ConnectionError },
         { new EtcdSshConfigException(AnyId, "x"), ErrorCategory.InvalidArgument },
         { new EtcdSshHostKeyException(AnyId, "x"), ErrorCategory.SecurityError },
@@ -20,10 +20,10 @@ public class ErrorRecordsTests
         { new EtcdSudoException(AnyId, "x"), ErrorCategory.PermissionDenied },
         { new EtcdHostException(AnyId, "x"), ErrorCategory.InvalidResult },
         { new EtcdTimeoutException(AnyId, "x"), ErrorCategory.OperationTimeout },
-        { new EtcdLockException("HostStepRuns", "h"), ErrorCategory.ResourceBusy },
+        { new EtcdLockException(EtcdError.HostStepRuns, "h"), ErrorCategory.ResourceBusy },
         { new EtcdClusterException(AnyId, "x"), ErrorCategory.InvalidResult },
-        { new EtcdPlanException("EtcdPlanDrifted", "x"), ErrorCategory.InvalidOperation },
-        { new EtcdPlanException("EtcdPlanFileInvalid", "x", "y"), ErrorCategory.InvalidData },
+        { new EtcdPlanException(EtcdError.EtcdPlanDrifted, "x"), ErrorCategory.InvalidOperation },
+        { new EtcdPlanException(EtcdError.EtcdPlanFileInvalid, "x", "y"), ErrorCategory.InvalidData },
     };
 
     [Theory]
@@ -43,10 +43,10 @@ public class ErrorRecordsTests
     [Fact]
     public void Id_message_and_action_come_from_the_exception_and_its_subject_is_the_target()
     {
-        ErrorRecord record = ErrorRecords.From(new EtcdStagingException("PathNotFound", "/a"), "other");
+        ErrorRecord record = ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), "other");
         Assert.Equal("PathNotFound", record.FullyQualifiedErrorId);
         Assert.Equal("/a", record.TargetObject);
-        Assert.Equal("/b", ErrorRecords.From(new EtcdStagingException("PathNotFound", "/a") { Subject = "/b" }, "other").TargetObject);
+        Assert.Equal("/b", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a") { Subject = "/b" }, "other").TargetObject);
         Assert.Equal("There is no file or folder '/a'.", record.ErrorDetails.Message);
         Assert.StartsWith("Check the path", record.ErrorDetails.RecommendedAction);
     }
@@ -54,8 +54,8 @@ public class ErrorRecordsTests
     [Fact]
     public void The_host_is_named_once()
     {
-        Assert.Equal("infra0: There is no file or folder '/a'.", ErrorRecords.From(new EtcdStagingException("PathNotFound", "/a"), null, "infra0").ErrorDetails.Message);
-        Assert.Equal("There is no file or folder 'infra0'.", ErrorRecords.From(new EtcdStagingException("PathNotFound", "infra0"), null, "infra0").ErrorDetails.Message);
+        Assert.Equal("infra0: There is no file or folder '/a'.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), null, "infra0").ErrorDetails.Message);
+        Assert.Equal("There is no file or folder 'infra0'.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "infra0"), null, "infra0").ErrorDetails.Message);
     }
 
     [Fact]

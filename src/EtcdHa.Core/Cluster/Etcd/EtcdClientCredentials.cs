@@ -16,15 +16,15 @@ internal sealed class EtcdClientCredentials : IDisposable
     /// <exception cref="EtcdCertificateException"><c>EtcdTrustInvalid</c>, <c>EtcdClient…Invalid</c>: the PEM text is unfit.</exception>
     public EtcdClientCredentials(string caPem, string certificatePem, ReadOnlySpan<char> keyPem)
     {
-        Trust = ReadAll(caPem, "EtcdTrustInvalid");
+        Trust = ReadAll(caPem, EtcdError.EtcdTrustInvalid);
         try
         {
             if (!Trust.Any(ca => ca.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority)))
             {
-                throw new EtcdCertificateException("EtcdTrustInvalid");
+                throw new EtcdCertificateException(EtcdError.EtcdTrustInvalid);
             }
 
-            _clientChain = ReadAll(certificatePem, "EtcdClientCertificateInvalid");
+            _clientChain = ReadAll(certificatePem, EtcdError.EtcdClientCertificateInvalid);
             Certificate = WithKey(certificatePem, keyPem);
             ClientCertificate = SslStreamCertificateContext.Create(Certificate, Intermediates, offline: true);
         }
@@ -71,7 +71,7 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    private static X509Certificate2Collection ReadAll(string pem, string errorId)
+    private static X509Certificate2Collection ReadAll(string pem, EtcdError errorId)
     {
         var all = new X509Certificate2Collection();
         try
@@ -95,7 +95,7 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new EtcdCertificateException(error, "EtcdClientKeyInvalid");
+            throw new EtcdCertificateException(error, EtcdError.EtcdClientKeyInvalid);
         }
 
         return OperatingSystem.IsWindows() ? ForSchannel(certificate) : certificate;

@@ -11,7 +11,7 @@ internal sealed record EtcdEndpoint
         if (!clientUrl.IsAbsoluteUri || clientUrl.Scheme != Uri.UriSchemeHttps || clientUrl.PathAndQuery != "/"
             || clientUrl.UserInfo.Length > 0 || clientUrl.Fragment.Length > 0)
         {
-            throw new EtcdTopologyException("EtcdClientUrlInvalid", clientUrl.OriginalString) { Subject = clientUrl };
+            throw new EtcdTopologyException(EtcdError.EtcdClientUrlInvalid, clientUrl.OriginalString) { Subject = clientUrl };
         }
 
         ClientUrl = clientUrl;

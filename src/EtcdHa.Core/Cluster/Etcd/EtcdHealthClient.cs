@@ -72,13 +72,13 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
-        => CallAsync(endpoint, credentials, commandTimeout, "EtcdMemberListFailed", "member list", ListAsync, cancellationToken);
+        => CallAsync(endpoint, credentials, commandTimeout, EtcdError.EtcdMemberListFailed, "member list", ListAsync, cancellationToken);
 
     public Task MoveLeaderAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, "EtcdLeaderNotMoved", "move leader",
+            endpoint, credentials, commandTimeout, EtcdError.EtcdLeaderNotMoved, "move leader",
             async (connection, limit) => await connection.Maintenance.MoveLeaderAsync(
                 new MoveLeaderRequest { TargetID = ulong.Parse(targetId, NumberStyles.HexNumber, CultureInfo.InvariantCulture) },
                 cancellationToken: limit),
@@ -88,7 +88,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, "EtcdMembersNotChanged", change.ToString(),
+            endpoint, credentials, commandTimeout, EtcdError.EtcdMembersNotChanged, change.ToString(),
             async (connection, limit) =>
             {
                 await change.SendAsync(connection.Cluster, limit);
@@ -100,7 +100,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, "EtcdHashFailed", "hash",
+            endpoint, credentials, commandTimeout, EtcdError.EtcdHashFailed, "hash",
             async (connection, limit) =>
             {
                 HashKVResponse answer = await connection.Maintenance.HashKVAsync(
@@ -113,7 +113,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, TimeSpan.FromDays(1), "EtcdSnapshotFailed", "snapshot",
+            endpoint, credentials, TimeSpan.FromDays(1), EtcdError.EtcdSnapshotFailed, "snapshot",
             async (connection, limit) =>
             {
                 using var silence = CancellationTokenSource.CreateLinkedTokenSource(limit);
@@ -147,7 +147,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     private async Task<T> CallAsync<T>(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, string errorId, string what,
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, EtcdError errorId, string what,
         Func<EtcdConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;

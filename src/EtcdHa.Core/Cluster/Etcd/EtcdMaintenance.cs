@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <param name="ErrorId">The <see cref="EtcdClusterException"/>'s, of the endpoint and why it failed.</param>
 /// <param name="What">It, in a word or two, for "timed out (…)".</param>
 internal sealed record EtcdCall<T>(
-    string ErrorId, string What, TimeSpan Time, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
+    EtcdError ErrorId, string What, TimeSpan Time, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
 
 /// <summary>What etcd does to look after its data.</summary>
 internal static class EtcdMaintenance
@@ -20,7 +20,7 @@ internal static class EtcdMaintenance
 
     /// <summary>The alarms with the IDs of the members they are about.</summary>
     public static EtcdCall<IReadOnlyList<(string MemberId, EtcdAlarmKind Alarm)>> Alarms { get; } = new(
-        "EtcdAlarmsUnknown", "alarm list", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.EtcdAlarmsUnknown, "alarm list", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             AlarmResponse answer = await connection.Maintenance.AlarmAsync(
                 new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, cancellationToken: limit);
@@ -28,7 +28,8 @@ internal static class EtcdMaintenance
         });
 
     /// <summary>Rewrites the member's database without its free pages; it answers nobody meanwhile.</summary>
-    public static EtcdCall<bool> Defragment { get; } = new("EtcdNotDefragmented", "defrag", WholeDatabase, async (connection, limit) =>
+    public static EtcdCall<bool> Defragment { get; } = new(
+        EtcdError.EtcdNotDefragmented, "defrag", WholeDatabase, async (connection, limit) =>
     {
         await connection.Maintenance.DefragmentAsync(new DefragmentRequest(), cancellationToken: limit);
         return true;
@@ -36,7 +37,7 @@ internal static class EtcdMaintenance
 
     /// <summary>Proves that etcd takes writes, and leaves no key: a lease is refused as a write is.</summary>
     public static EtcdCall<bool> Write { get; } = new(
-        "EtcdNotWritable", "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.EtcdNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             LeaseGrantResponse lease = await connection.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 5 }, cancellationToken: limit);
             await connection.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID }, cancellationToken: limit);
@@ -45,7 +46,7 @@ internal static class EtcdMaintenance
 
     /// <summary>How many keys begin alike, by their first two parts, such as <c>/registry/events</c>; most first.</summary>
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
-        "EtcdSizeUnknown", "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.EtcdSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             // A Kubernetes has about a hundred. Who has more kinds of keys has no such parts.
             const int Most = 1000;
@@ -74,7 +75,7 @@ internal static class EtcdMaintenance
         });
 
     public static EtcdCall<bool> Disarm(string memberId, EtcdAlarmKind alarm) => new(
-        "EtcdAlarmNotCleared", "alarm disarm", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.EtcdAlarmNotCleared, "alarm disarm", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             var request = new AlarmRequest
             {
@@ -88,7 +89,8 @@ internal static class EtcdMaintenance
 
     /// <summary>Forgets old revisions, and ends when they are gone from the member's disk. Gives the oldest that is left.</summary>
     /// <param name="keep">How many of the newest revisions stay.</param>
-    public static EtcdCall<long> Compact(long keep) => new("EtcdNotCompacted", "compact", WholeDatabase, async (connection, limit) =>
+    public static EtcdCall<long> Compact(long keep)
+        => new(EtcdError.EtcdNotCompacted, "compact", WholeDatabase, async (connection, limit) =>
     {
         StatusResponse status = await connection.Maintenance.StatusAsync(new StatusRequest(), cancellationToken: limit);
         long revision = Math.Max(0, status.Header.Revision - keep);

@@ -9,7 +9,7 @@ internal static class VersionChange
     /// <summary>Whether users must log in. Nobody's name is tried: etcd 3.4 has no AuthStatus, and later ones answer it to root
     /// only.</summary>
     public static EtcdCall<bool> IsAuthenticationOn { get; } = new(
-        "EtcdAuthenticationUnknown", "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.EtcdAuthenticationUnknown, "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             try
             {
@@ -33,7 +33,7 @@ internal static class VersionChange
         target is null ? DowngradeRequest.Types.DowngradeAction.Cancel : DowngradeRequest.Types.DowngradeAction.Enable, target ?? "");
 
     private static EtcdCall<bool> Downgrade(DowngradeRequest.Types.DowngradeAction action, string target) => new(
-        "EtcdDowngradeFailed", "downgrade", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.EtcdDowngradeFailed, "downgrade", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             await connection.Maintenance.DowngradeAsync(
                 new DowngradeRequest { Action = action, Version = target }, cancellationToken: limit);

@@ -33,7 +33,9 @@ internal static class DataComparison
             [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Same)];
         if (others.Length > 0)
         {
-            string errorId = others.All(r => r.State == EtcdDataState.Unknown) ? "EtcdDataNotCompared" : "EtcdDataDiffers";
+            EtcdError errorId = others.All(r => r.State == EtcdDataState.Unknown)
+                ? EtcdError.EtcdDataNotCompared
+                : EtcdError.EtcdDataDiffers;
             string found = string.Join("; ", others.Select(r => $"{r.Name}: {r.Finding}"));
             throw new EtcdClusterException(errorId, view.Quorum.Topology, found) { Subject = view.Quorum.Topology };
         }
@@ -48,7 +50,7 @@ internal static class DataComparison
         {
             await RequireSameAsync(health, view, cancellationToken);
         }
-        catch (EtcdClusterException e) when (e.ErrorId == "EtcdDataNotCompared")
+        catch (EtcdClusterException e) when (e.Id == EtcdError.EtcdDataNotCompared)
         {
             warn($"{e.Message} Compare it with Compare-EtcdData.");
         }
@@ -80,7 +82,7 @@ internal static class DataComparison
         {
             warn(row.State == EtcdDataState.Unknown
                 ? $"{row.Name}: the data could not be compared with the other members' ({row.Reason}). Run Compare-EtcdData."
-                : throw new EtcdClusterException("EtcdDataDiffers", view.Quorum.Topology, $"{row.Name}: {row.Finding}")
+                : throw new EtcdClusterException(EtcdError.EtcdDataDiffers, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
                 {
                     Subject = view.Quorum.Topology,
                 });

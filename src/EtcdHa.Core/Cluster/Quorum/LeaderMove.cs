@@ -18,7 +18,7 @@ internal static class LeaderMove
         EtcdQuorumMember? leader = view.Quorum.Members.FirstOrDefault(m => m.IsLeader);
         if (leader is null)
         {
-            throw new EtcdClusterException("EtcdLeaderNotMoved", topology, "there is no leader") { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, topology, "there is no leader") { Subject = topology };
         }
 
         EtcdMember speaker = leader.Member ?? Answering(leader.Name, new EtcdEndpoint(new Uri(leader.Health!.Endpoint)));
@@ -42,7 +42,7 @@ internal static class LeaderMove
         }
 
         string none = to is null ? "no other member can lead" : $"{to} is no member that serves and votes";
-        throw last ?? new EtcdClusterException("EtcdLeaderNotMoved", leader.Name, none) { Subject = speaker };
+        throw last ?? new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, leader.Name, none) { Subject = speaker };
     }
 
     // A leader that the topology does not have is asked where it answered.

@@ -26,7 +26,7 @@ internal static class MemberRestart
         if (before.Manifest is null)
         {
             throw before.Stopped is null ? NotInstalled(session, member)
-                : new EtcdHostException("EtcdMemberStopped", session.HostName, member) { Subject = member };
+                : new EtcdHostException(EtcdError.EtcdMemberStopped, session.HostName, member) { Subject = member };
         }
 
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
@@ -111,23 +111,23 @@ internal static class MemberRestart
             what, AsideScript.Functions + stop, EndTime + TimeSpan.FromSeconds(30) + longer, cancellationToken);
         if (answer.ExitCode == OfflineDefragmentation.NoTool)
         {
-            throw new EtcdHostException("EtcdToolMissing", session.HostName) { Subject = member };
+            throw new EtcdHostException(EtcdError.EtcdToolMissing, session.HostName) { Subject = member };
         }
 
         if (answer.ExitCode == V2StoreCheck.HasContent)
         {
-            throw new EtcdHostException("EtcdV2StoreInUse", session.HostName) { Subject = member };
+            throw new EtcdHostException(EtcdError.EtcdV2StoreInUse, session.HostName) { Subject = member };
         }
 
         if (answer.ExitCode == AsideScript.StillRuns)
         {
             (string host, string data) = (session.HostName, topology.DataDirectory);
-            throw new EtcdHostException("EtcdStillRuns", host, EndTime.TotalSeconds, data, "the kubelet runs") { Subject = member };
+            throw new EtcdHostException(EtcdError.EtcdStillRuns, host, EndTime.TotalSeconds, data, "the kubelet runs") { Subject = member };
         }
 
         return answer.ThrowIfFailed();
     }
 
     public static EtcdHostException NotInstalled(HostSession session, EtcdMember member)
-        => new("MemberNotInstalled", session.HostName, member.Name, MemberSteps.ManifestPath) { Subject = member };
+        => new(EtcdError.MemberNotInstalled, session.HostName, member.Name, MemberSteps.ManifestPath) { Subject = member };
 }

@@ -42,7 +42,7 @@ internal static class NextStartRule
 
         // An unmounted file system explains the other database, and has its own refusal.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
-            ? new("DataDirectoryReplaced", hostName, etcd.Id, topology.DataDirectory) { Subject = member }
+            ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;
     }
 
@@ -54,7 +54,7 @@ internal static class NextStartRule
     public static EtcdHostException? ForceNewCluster(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
         string manifest = host.Stopped is null ? MemberSteps.ManifestPath : MemberSteps.StoppedManifestPath;
-        return host.ForcesNewCluster ? new("ForceNewClusterSet", hostName, member.Name, manifest) { Subject = member } : null;
+        return host.ForcesNewCluster ? new(EtcdError.ForceNewClusterSet, hostName, member.Name, manifest) { Subject = member } : null;
     }
 
     /// <summary>The host's kubelet belongs to a Kubernetes cluster.</summary>
@@ -91,5 +91,6 @@ internal static class NextStartRule
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
-            : new("DataDirectoryMismatch", hostName, member.Name, RemoteText.Visible(other), topology.DataDirectory) { Subject = member };
+            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, RemoteText.Visible(other),
+                topology.DataDirectory) { Subject = member };
 }

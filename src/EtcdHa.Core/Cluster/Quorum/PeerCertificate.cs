@@ -17,7 +17,8 @@ internal static class PeerCertificate
         EtcdFoundCertificate peer = seen.Rows.First(row => row.Name == KubeadmCertificates.PeerName);
         if (peer.NotAfter < now)
         {
-            throw new EtcdCertificateException("PeerCertificateExpired", member, peer.Path, CertificateChecks.Time(peer.NotAfter.Value))
+            throw new EtcdCertificateException(
+                EtcdError.PeerCertificateExpired, member, peer.Path, CertificateChecks.Time(peer.NotAfter.Value))
             {
                 Subject = member,
             };

@@ -88,7 +88,8 @@ internal sealed class QuorumGuard(
         {
             string names = string.Join(", ", members.Select(m => m.Name));
             string why = $"only {locked} of {all} hosts can be reached by SSH, so that another run at work cannot be excluded";
-            throw new EtcdClusterException("QuorumNotKept", names, why, "Make a majority of the hosts reachable.") { Subject = topology };
+            throw new EtcdClusterException(
+                EtcdError.QuorumNotKept, names, why, "Make a majority of the hosts reachable.") { Subject = topology };
         }
     }
 
@@ -304,7 +305,7 @@ internal sealed class QuorumGuard(
         if (asked.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await ServesAsync(member, view, cancellationToken))
         {
-            throw new EtcdHostException("HostAuthorityInUse", hosts.NameOf(member), asked.Change.Path) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostAuthorityInUse, hosts.NameOf(member), asked.Change.Path) { Subject = member };
         }
 
         string? manifest = asked.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
@@ -363,7 +364,7 @@ internal sealed class QuorumGuard(
                     + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
-        catch (EtcdHostException e) when (e.ErrorId == "EtcdV2StoreInUse")
+        catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
         {
             await WaitForRecoveryAsync(permit, cancellationToken);
             throw;
@@ -412,7 +413,7 @@ internal sealed class QuorumGuard(
             if (await MayPutBackAsync(permit, old, cancellationToken)
                 && await PutBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
             {
-                throw new EtcdTimeoutException(e, "EtcdOldManifestBack", e.Message) { Subject = permit.Member };
+                throw new EtcdTimeoutException(e, EtcdError.EtcdOldManifestBack, e.Message) { Subject = permit.Member };
             }
 
             throw;
@@ -467,7 +468,8 @@ internal sealed class QuorumGuard(
 
                 if (poll.IsExpired)
                 {
-                    throw new EtcdClusterException("EtcdLeaderNotMoved", leader.Name, "it leads again each time") { Subject = leader };
+                    throw new EtcdClusterException(
+                        EtcdError.EtcdLeaderNotMoved, leader.Name, "it leads again each time") { Subject = leader };
                 }
 
                 _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
@@ -478,7 +480,7 @@ internal sealed class QuorumGuard(
                 string names = disruption.Names;
                 if (!settings.MayLoseQuorum)
                 {
-                    throw new EtcdClusterException("QuorumNotKept", names, decision.Text, decision.Remedy) { Subject = decision };
+                    throw new EtcdClusterException(EtcdError.QuorumNotKept, names, decision.Text, decision.Remedy) { Subject = decision };
                 }
 
                 log.Warning($"{names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
@@ -572,7 +574,7 @@ internal sealed class QuorumGuard(
     }
 
     private static EtcdTimeoutException NotBack(EtcdMember member, TimeSpan limit, string why)
-        => new("EtcdNotBack", member.Name, limit.TotalSeconds, why) { Subject = member };
+        => new(EtcdError.EtcdNotBack, member.Name, limit.TotalSeconds, why) { Subject = member };
 
     // What was done is tried for as long as a cluster must be steady: a manifest that does not do may show it only once etcd is written to,
     // and a kubelet ends what it does not find in its folder some seconds after its start.
@@ -626,7 +628,7 @@ internal sealed class QuorumGuard(
     {
         if (before.IsListKnown && now.IsListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
         {
-            throw new EtcdClusterException("EtcdMemberListChanged", member.Name, List(before), List(now)) { Subject = now };
+            throw new EtcdClusterException(EtcdError.EtcdMemberListChanged, member.Name, List(before), List(now)) { Subject = now };
         }
 
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));

@@ -27,7 +27,7 @@ internal static class BootstrapRule
 
         string names = string.Join(", ", startable.Select(h => h.Member));
         return (EtcdHaException?)NotMounted(startable)
-            ?? new EtcdClusterException("BootstrapRefused", facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
+            ?? new EtcdClusterException(EtcdError.BootstrapRefused, facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
     }
 
     /// <summary>Refuses to write the manifest of a member that has lost its data. Raft requires a member to remember its votes and its
@@ -38,7 +38,8 @@ internal static class BootstrapRule
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsAimedAt(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
-            ? NotMounted([lost]) ?? new EtcdHostException("MemberDataMissing", lost.HostName, lost.Member.Name) { Subject = lost.Member }
+            ? NotMounted([lost])
+            ?? new EtcdHostException(EtcdError.MemberDataMissing, lost.HostName, lost.Member.Name) { Subject = lost.Member }
             : null;
     }
 

@@ -55,7 +55,7 @@ internal static class FreshnessRule
     ];
 
     private static EtcdClusterException Stale(ClusterFacts facts, string newer)
-        => new("LocalStateStale", newer, facts.Refresh) { Subject = facts.Topology };
+        => new(EtcdError.LocalStateStale, newer, facts.Refresh) { Subject = facts.Topology };
 
     private static IEnumerable<string> Ca(ClusterFacts facts, ClusterOperation operation)
     {
@@ -154,7 +154,7 @@ internal static class FreshnessRule
 
         return desired < running ? Stale(facts, $"the members run etcd {running}, and the topology has {desired}")
             : desired.Minor != running.Minor
-                ? new EtcdClusterException("MinorVersionChange", running, desired, facts.Refresh) { Subject = facts.Topology }
+                ? new EtcdClusterException(EtcdError.MinorVersionChange, running, desired, facts.Refresh) { Subject = facts.Topology }
             : null;
     }
 }

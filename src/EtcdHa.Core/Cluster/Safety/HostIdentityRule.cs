@@ -12,7 +12,7 @@ internal static class HostIdentityRule
 
     /// <summary>The error for a host that belongs to another cluster; null for any other host.</summary>
     public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
-        ? new EtcdHostException("HostBelongsToOtherCluster", host.HostName, host.Member.Name, Describe(host), facts.Refresh)
+        ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host), facts.Refresh)
         {
             Subject = host.Member,
         }
@@ -35,7 +35,7 @@ internal static class HostIdentityRule
         : facts.Topology.Members.Any(other => other.Name != host.Member.Name && other.Name == host.Etcd.Settings?["name"]);
 
     private static EtcdHostException Mismatch(ClusterFacts facts, InspectedHost host)
-        => new("HostIdentityMismatch", host.HostName, host.Member.Name, Describe(host), facts.Refresh) { Subject = host.Member };
+        => new(EtcdError.HostIdentityMismatch, host.HostName, host.Member.Name, Describe(host), facts.Refresh) { Subject = host.Member };
 
     private static string Describe(InspectedHost host) => $"member {host.Etcd.Settings?["name"] ?? host.MemberId ?? "default"}"
         + (host.ClusterId is null ? "" : $" (member ID {host.MemberId}, cluster ID {host.ClusterId})");

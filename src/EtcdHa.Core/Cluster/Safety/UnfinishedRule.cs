@@ -45,7 +45,7 @@ internal static class UnfinishedRule
 
     public static EtcdHaException? OfRestore(ClusterFacts facts, ChangeRequest request)
         => request.Operation is not (Restore or UninstallCluster or Auxiliary) && IsRestoring(facts)
-            ? new EtcdClusterException("RestoreUnfinished", facts.Topology)
+            ? new EtcdClusterException(EtcdError.RestoreUnfinished, facts.Topology)
             : null;
 
     public static EtcdHaException? OfOthers(ClusterFacts facts, ChangeRequest request)
@@ -121,5 +121,5 @@ internal static class UnfinishedRule
         => EtcdIds.Hex(EtcdIds.ClusterId(topology with { InitialClusterToken = mark.Token, ClusterId = null }));
 
     private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, string finish, string undo)
-        => new("OperationUnfinished", facts.Topology, operation, finish, undo) { Subject = facts.Topology };
+        => new(EtcdError.OperationUnfinished, facts.Topology, operation, finish, undo) { Subject = facts.Topology };
 }

@@ -30,7 +30,7 @@ internal static class ExternalConfigWriter
         KubeadmApiVersions.RequireReadable(api, release);
         if (api is not ("v1beta3" or "v1beta4"))
         {
-            throw new EtcdTopologyException("ExternalConfigApiVersion", api, release);
+            throw new EtcdTopologyException(EtcdError.ExternalConfigApiVersion, api, release);
         }
 
         var config = new EtcdExternalConfig

@@ -39,7 +39,7 @@ internal static class KubeadmAgreement
             if (other > 0)
             {
                 throw new EtcdTopologyException(
-                    "KubeadmConfigContradiction", files[0].Source, files[other].Source, what, Shown(value(0)), Shown(value(other)))
+                    EtcdError.KubeadmConfigContradiction, files[0].Source, files[other].Source, what, Shown(value(0)), Shown(value(other)))
                 {
                     Subject = files[other].Source,
                 };

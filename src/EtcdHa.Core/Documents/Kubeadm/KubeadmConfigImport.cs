@@ -47,7 +47,7 @@ internal static partial class KubeadmConfigImport
     {
         KubeadmEtcdConfig config = file.Config;
         string version = kubernetesVersion ?? Release(file, warnings)
-            ?? throw new EtcdTopologyException("KubeadmConfigVersionMissing", file.Source);
+            ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigVersionMissing, file.Source);
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = version };
         return defaults with
         {
@@ -92,7 +92,7 @@ internal static partial class KubeadmConfigImport
     }
 
     private static EtcdKeyAlgorithm Algorithm(string source, string name) => KeyAlgorithmNames.Find(name)
-        ?? throw new EtcdTopologyException("KubeadmConfigAlgorithmUnknown", source, name, string.Join(", ", KeyAlgorithmNames.All));
+        ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigAlgorithmUnknown, source, name, string.Join(", ", KeyAlgorithmNames.All));
 
     private static EtcdTopology Members(KubeadmMember[] members, EtcdTopology settings)
     {
@@ -120,7 +120,7 @@ internal static partial class KubeadmConfigImport
     {
         if (file is null && !url.IsAddress)
         {
-            throw new EtcdTopologyException("KubeadmConfigMemberAddressUnknown", name, url);
+            throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, name, url);
         }
 
         return new(name, file?.Address ?? url.Host)
@@ -157,7 +157,8 @@ internal static partial class KubeadmConfigImport
         KubeadmMember[]? same = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.ToArray();
         if (same is [{ } one, { } other, ..])
         {
-            throw new EtcdTopologyException("KubeadmConfigMemberTwice", one.Name, one.Source, other.Source) { Subject = other.Source };
+            throw new EtcdTopologyException(
+                EtcdError.KubeadmConfigMemberTwice, one.Name, one.Source, other.Source) { Subject = other.Source };
         }
     }
 

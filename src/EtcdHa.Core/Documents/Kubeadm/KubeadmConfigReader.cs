@@ -86,7 +86,7 @@ internal sealed class KubeadmConfigReader
         YamlMapReader? etcd = cluster.Map("etcd", "etcd", _fields.Etcd);
         if (etcd?.Find("external") is YamlTree external)
         {
-            throw etcd.Error(external, "KubeadmConfigExternalEtcd");
+            throw etcd.Error(external, EtcdError.KubeadmConfigExternalEtcd);
         }
 
         if (etcd?.Map("local", "etcd.local", _fields.LocalEtcd) is not YamlMapReader local)

@@ -41,7 +41,7 @@ internal static class KubeadmConfigWriter
     {
         if (clusterConfigurationOnly && KubeadmApiVersions.Of(topology) is not ("v1beta1" or "v1beta2") and string api)
         {
-            throw new EtcdTopologyException("ClusterConfigurationOnlyRefused", api);
+            throw new EtcdTopologyException(EtcdError.ClusterConfigurationOnlyRefused, api);
         }
     }
 

@@ -48,19 +48,19 @@ internal sealed record KubeadmDocuments
             RequireKnown(head, version, kind);
             if (apiVersion is not null && apiVersion != version)
             {
-                throw head.Error(head.Find("apiVersion")!, "KubeadmConfigApiVersionsMixed", apiVersion, version);
+                throw head.Error(head.Find("apiVersion")!, EtcdError.KubeadmConfigApiVersionsMixed, apiVersion, version);
             }
 
             apiVersion = version;
             if (!found.TryAdd(kind, (YamlMap)document))
             {
-                throw head.Error(document, "KubeadmConfigKindDuplicate", kind);
+                throw head.Error(document, EtcdError.KubeadmConfigKindDuplicate, kind);
             }
         }
 
         return new()
         {
-            ApiVersion = apiVersion ?? throw new EtcdTopologyException("KubeadmConfigEmpty", source),
+            ApiVersion = apiVersion ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigEmpty, source),
             InitConfiguration = found.GetValueOrDefault(Init),
             ClusterConfiguration = found.GetValueOrDefault(Cluster),
             LeftOut = leftOut,
@@ -82,7 +82,7 @@ internal sealed record KubeadmDocuments
     {
         if (LastReader.TryGetValue(version, out string? reader))
         {
-            throw head.Error(head.Find("apiVersion")!, "KubeadmConfigApiVersionTooOld", version, kind, reader);
+            throw head.Error(head.Find("apiVersion")!, EtcdError.KubeadmConfigApiVersionTooOld, version, kind, reader);
         }
 
         if (!KubeadmApiVersions.All.Contains(version))
@@ -98,6 +98,6 @@ internal sealed record KubeadmDocuments
         }
 
         EtcdTopologyException Invalid(string field, string value, string desired)
-            => head.Error(head.Find(field)!, "TopologyFileValueInvalid", field, value, desired);
+            => head.Error(head.Find(field)!, EtcdError.TopologyFileValueInvalid, field, value, desired);
     }
 }

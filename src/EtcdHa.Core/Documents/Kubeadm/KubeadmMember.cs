@@ -25,12 +25,12 @@ internal sealed class KubeadmMember
             throw NotTopology(repeated, string.Join(" and ", values), "the argument once");
         }
 
-        Name = file.Config.NodeName ?? Argument("name") ?? throw new EtcdTopologyException("KubeadmConfigMemberUnnamed", Source);
+        Name = file.Config.NodeName ?? Argument("name") ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);
         Cluster = Argument("initial-cluster") is string cluster ? ReadCluster(cluster) : [(Name, AloneAt())];
         if (Cluster.All(m => m.Name != Name))
         {
             string names = string.Join(", ", Cluster.Select(m => m.Name));
-            throw new EtcdTopologyException("KubeadmConfigMemberNotInCluster", Source, Name, names);
+            throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberNotInCluster, Source, Name, names);
         }
 
         Url = Cluster.First(m => m.Name == Name).Url;
@@ -140,7 +140,7 @@ internal sealed class KubeadmMember
     // kubeadm's own initial-cluster: this member alone.
     private MemberUrl AloneAt() => _file.Config.AdvertiseAddress is string address
         ? new("https", IpLiteral.Canonical(address), 2380)
-        : throw new EtcdTopologyException("KubeadmConfigMemberUnnamed", Source);
+        : throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);
 
     private (string Name, MemberUrl Url)[] ReadCluster(string cluster)
     {
@@ -159,5 +159,5 @@ internal sealed class KubeadmMember
     private string? Argument(string name) => _file.Config.ExtraArgs.LastOrDefault(a => a.Name == name)?.Value;
 
     private EtcdTopologyException NotTopology(string what, string found, string desired) =>
-        new("KubeadmConfigNotTopology", Source, what, found, desired);
+        new(EtcdError.KubeadmConfigNotTopology, Source, what, found, desired);
 }

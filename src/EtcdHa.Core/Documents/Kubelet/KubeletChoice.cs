@@ -23,13 +23,13 @@ internal static class KubeletChoice
         EtcdKubeletGeneration generation = GenerationOf(host, options, kubeletVersion ?? $"{release}", release);
         if (options.Setting is not null && generation != EtcdKubeletGeneration.ConfigFile)
         {
-            throw new EtcdHostException("KubeletSettingWithoutFile", host, generation, options.DropInPath) { Subject = host };
+            throw new EtcdHostException(EtcdError.KubeletSettingWithoutFile, host, generation, options.DropInPath) { Subject = host };
         }
 
         ObservedRuntime? runtime = RuntimeFor(host, options.ContainerRuntimeEndpoint, release, found, warnings);
         if (runtime is { ServesCri: false })
         {
-            string id = runtime.HasRefusedFlag ? "ContainerdCriNotLoaded" : "ContainerdCriDisabled";
+            EtcdError id = runtime.HasRefusedFlag ? EtcdError.ContainerdCriNotLoaded : EtcdError.ContainerdCriDisabled;
             throw new EtcdHostException(id, host, runtime.Endpoint) { Subject = host };
         }
 
@@ -61,7 +61,7 @@ internal static class KubeletChoice
             if (!endpoint.StartsWith("unix:///", StringComparison.Ordinal) || endpoint.EndsWith('/')
                 || endpoint.Any(c => char.IsControl(c) || char.IsWhiteSpace(c)))
             {
-                throw new EtcdHostException("ContainerRuntimeEndpointInvalid", host, endpoint) { Subject = host };
+                throw new EtcdHostException(EtcdError.ContainerRuntimeEndpointInvalid, host, endpoint) { Subject = host };
             }
 
             ObservedRuntime? given = found.FirstOrDefault(r => r.Runtime != EtcdContainerRuntime.Docker && r.IsAt(endpoint));
@@ -79,7 +79,7 @@ internal static class KubeletChoice
         {
             [] => Nothing(host, release, found, warnings),
             [var only] => only,
-            _ => throw new EtcdHostException("ContainerRuntimeAmbiguous", host, names) { Subject = host },
+            _ => throw new EtcdHostException(EtcdError.ContainerRuntimeAmbiguous, host, names) { Subject = host },
         };
     }
 
@@ -99,7 +99,7 @@ internal static class KubeletChoice
     {
         if (found.Any(r => r.Runtime == EtcdContainerRuntime.Docker))
         {
-            throw new EtcdHostException("DockershimRemoved", host, release?.ToString() ?? "") { Subject = host };
+            throw new EtcdHostException(EtcdError.DockershimRemoved, host, release?.ToString() ?? "") { Subject = host };
         }
 
         if (found.Count == 0)
@@ -122,7 +122,7 @@ internal static class KubeletChoice
         };
         if (removed is { } gone && release >= gone.Since)
         {
-            throw new EtcdHostException("KubeletFlagRemoved", host, version, options.Generation, gone.Flag, gone.Since, fitting)
+            throw new EtcdHostException(EtcdError.KubeletFlagRemoved, host, version, options.Generation, gone.Flag, gone.Since, fitting)
             {
                 Subject = host,
             };
@@ -131,7 +131,7 @@ internal static class KubeletChoice
         if (options.Generation == EtcdKubeletGeneration.ConfigFile && release < KubeletRelease.WithoutContainerRuntime)
         {
             KubeletRelease first = KubeletRelease.WithoutContainerRuntime;
-            throw new EtcdHostException("KubeletFieldUnknown", host, version, first, fitting) { Subject = host };
+            throw new EtcdHostException(EtcdError.KubeletFieldUnknown, host, version, first, fitting) { Subject = host };
         }
 
         return options.Generation == EtcdKubeletGeneration.Auto ? fitting : options.Generation;
@@ -153,7 +153,8 @@ internal static class KubeletChoice
         {
             if (!(runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime))
             {
-                throw new EtcdHostException("CgroupDriverMismatch", host, given, runtime, actual, runtime.DriverSetting) { Subject = host };
+                throw new EtcdHostException(
+                    EtcdError.CgroupDriverMismatch, host, given, runtime, actual, runtime.DriverSetting) { Subject = host };
             }
 
             warnings.Add($"the kubelet takes its cgroup driver, {actual}, from {runtime}; {given} has no effect.");

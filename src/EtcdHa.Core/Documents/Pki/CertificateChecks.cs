@@ -78,7 +78,7 @@ internal static class CertificateChecks
     {
         if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
         {
-            return [new CertificateFinding("CertificateUnreadable", problem!)];
+            return [new CertificateFinding(EtcdError.CertificateUnreadable, problem!)];
         }
 
         // Go asks each certificate of a chain whether it allows the use, also the last one.
@@ -89,28 +89,28 @@ internal static class CertificateChecks
         CertificateFinding?[] findings =
         [
             // CheckSignatureFrom: ConstraintViolationError
-            !extensions.IsCa ? new("CertificateNotCA", "it is not a certificate authority")
+            !extensions.IsCa ? new(EtcdError.CertificateNotCA, "it is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
-                    ? new("CertificateNotCA", "its key usage does not allow it to sign certificates")
+                    ? new(EtcdError.CertificateNotCA, "its key usage does not allow it to sign certificates")
                 : null,
             // checkChainForKeyUsage
-            allowsUse ? null : new("CertificateNotCA", "its extended key usage does not allow serverAuth and clientAuth"),
+            allowsUse ? null : new(EtcdError.CertificateNotCA, "its extended key usage does not allow serverAuth and clientAuth"),
             // processExtensions; isValid: UnhandledCriticalExtension
-            UnknownToEtcd(extensions) is { } unknown ? new("CertificateNotCA", unknown) : null,
+            UnknownToEtcd(extensions) is { } unknown ? new(EtcdError.CertificateNotCA, unknown) : null,
             // ParseCertificate, as etcd's tlsutil.NewCertPool calls it
             .. CertificateDocument.ReadAll(certificatePem).Select(UnreadableBeside),
             // parsePublicKey for curves; the rest is ours
             certificate.IsForeign || certificate.IsWeak
-                ? new("KeyAlgorithmUnsupported", $"key algorithm {certificate.KeyAlgorithmName} is not supported")
+                ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
             // ours: etcd never reads a CA's key
             key is null ? null
-                : key.Problem is { } unreadable ? new("CertificateKeyUnreadable", unreadable)
+                : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.IsForeign || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : new("CertificateKeyMismatch", "the key belongs to another certificate"),
+                : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
             // isValid: Expired
             WrongTime(certificate, now) is { } time
-                ? new(now > certificate.NotAfter ? "CertificateExpired" : "CertificateNotYetValid", time)
+                ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
                 : null,
         ];
         return [.. findings.OfType<CertificateFinding>()];
@@ -152,7 +152,7 @@ internal static class CertificateChecks
     // etcd gives up a whole file for one certificate that it cannot read.
     private static CertificateFinding? UnreadableBeside(CertificateDocument? certificate, int index)
         => index == 0 || certificate is { UnknownCurve: null } ? null
-            : new("CertificateUnreadable", $"etcd cannot read the file's certificate {index + 1}, which "
+            : new(EtcdError.CertificateUnreadable, $"etcd cannot read the file's certificate {index + 1}, which "
                 + (certificate is null ? "is damaged" : $"has a key on {certificate.UnknownCurve}"));
 
     // Both bounds are inclusive, as in Go.

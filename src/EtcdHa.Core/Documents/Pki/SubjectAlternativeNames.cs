@@ -34,5 +34,5 @@ internal static class SubjectAlternativeNames
         return asGiven ? (names, ips) : ([.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)], [.. ips.Distinct()]);
     }
 
-    public static EtcdTopologyException Invalid(string text) => new("CertificateSanInvalid", text);
+    public static EtcdTopologyException Invalid(string text) => new(EtcdError.CertificateSanInvalid, text);
 }

@@ -129,7 +129,7 @@ internal static class ManifestImport
     }
 
     private static EtcdTopologyException Unsayable(ObservedMember member, string what, string found, string desired)
-        => new("KubeadmConfigNotTopology", member.Source, what, found, desired);
+        => new(EtcdError.KubeadmConfigNotTopology, member.Source, what, found, desired);
 
     private sealed record Candidate(ValidatedTopology Topology, int Distance, bool IsDefaultTag, KubernetesVersion Version)
     {

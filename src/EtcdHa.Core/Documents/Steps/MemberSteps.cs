@@ -136,7 +136,7 @@ internal static class MemberSteps
         if (!path.StartsWith('/') || path.EndsWith('/') || path.Contains("//", StringComparison.Ordinal) || path.Any(char.IsControl)
             || path.Split('/').Any(part => part is "." or ".."))
         {
-            throw new EtcdHostException("HostPathInvalid", path, example);
+            throw new EtcdHostException(EtcdError.HostPathInvalid, path, example);
         }
     }
 

@@ -98,5 +98,5 @@ internal static class StepComparer
     }
 
     private static EtcdHostException Blocked(HostState state, string path, string desired)
-        => new("HostPathBlocked", state.Host, path, desired) { Subject = path };
+        => new(EtcdError.HostPathBlocked, state.Host, path, desired) { Subject = path };
 }

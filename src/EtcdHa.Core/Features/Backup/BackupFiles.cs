@@ -185,7 +185,7 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, "StagingAccessFailed", path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.StagingAccessFailed, path, e.Message) { Subject = path };
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed class ClusterBackup(
         ];
         if (newest.Length == 0)
         {
-            throw new EtcdClusterException("EtcdScheduledBackupMissing", string.Join(", ", sources)) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdScheduledBackupMissing, string.Join(", ", sources)) { Subject = topology };
         }
 
         // After a restore by hand revisions begin anew: the last backup comes in any case.
@@ -189,7 +189,7 @@ internal sealed class ClusterBackup(
         if (able.Length == 0)
         {
             string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("it does not answer"));
-            throw new EtcdClusterException("EtcdSnapshotFailed", string.Join(", ", sources), why) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, string.Join(", ", sources), why) { Subject = topology };
         }
 
         foreach (string alarm in view.Alarms)
@@ -251,7 +251,7 @@ internal sealed class ClusterBackup(
         events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException("EtcdSnapshotDamaged", member, "it does not have the checksum that it has there");
+            : throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, member, "it does not have the checksum that it has there");
     }
 
     private async Task<EtcdSnapshot> CheckAsync(
@@ -323,7 +323,7 @@ internal sealed class ClusterBackup(
     }
 
     private static EtcdStagingException Unwritable(string path, Exception e)
-        => new(e, "EtcdSnapshotUnwritable", path, e.Message) { Subject = path };
+        => new(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
 
     private sealed class HostFiles
     {

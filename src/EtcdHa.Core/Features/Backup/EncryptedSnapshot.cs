@@ -74,7 +74,7 @@ internal static class EncryptedSnapshot
                 }
                 catch (Exception e) when (e is EndOfStreamException or CryptoException)
                 {
-                    throw new EtcdStagingException(e, "SnapshotNotDecrypted", path, "it is cut or damaged") { Subject = path };
+                    throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, "it is cut or damaged") { Subject = path };
                 }
             },
             part =>
@@ -95,7 +95,7 @@ internal static class EncryptedSnapshot
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException)
         {
-            throw new EtcdCertificateException(e, "RecipientUnusable", path, e.Message) { Subject = path };
+            throw new EtcdCertificateException(e, EtcdError.RecipientUnusable, path, e.Message) { Subject = path };
         }
     }
 
@@ -113,12 +113,13 @@ internal static class EncryptedSnapshot
                 }
             }
 
-            throw new EtcdCertificateException("RecipientKeyUnusable", path, "there is no private key in PEM in it") { Subject = path };
+            throw new EtcdCertificateException(
+                EtcdError.RecipientKeyUnusable, path, "there is no private key in PEM in it") { Subject = path };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {
             // The parser's own text is left out: it may quote the file.
-            throw new EtcdCertificateException(e, "RecipientKeyUnusable", path, "it cannot be read, or not with this passphrase")
+            throw new EtcdCertificateException(e, EtcdError.RecipientKeyUnusable, path, "it cannot be read, or not with this passphrase")
             {
                 Subject = path,
             };
@@ -135,7 +136,7 @@ internal static class EncryptedSnapshot
         catch (Exception e) when (e is CmsException or IOException or ArgumentException or InvalidCastException)
         {
             string why = e is CmsException ? e.Message : "it is no file that Protect-EtcdSnapshot or openssl cms encrypted";
-            throw new EtcdStagingException(e, "SnapshotNotDecrypted", path, why) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, why) { Subject = path };
         }
     }
 
@@ -156,7 +157,7 @@ internal static class EncryptedSnapshot
         using FileStream file = File.OpenRead(path);
         if (SnapshotReader.Read(file, path, cancellationToken) is { Integrity: EtcdSnapshotIntegrity.Invalid } snapshot)
         {
-            throw new EtcdStagingException("SnapshotInvalid", name, string.Join("; ", snapshot.Findings)) { Subject = name };
+            throw new EtcdStagingException(EtcdError.SnapshotInvalid, name, string.Join("; ", snapshot.Findings)) { Subject = name };
         }
     }
 

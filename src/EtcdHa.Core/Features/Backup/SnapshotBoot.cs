@@ -50,7 +50,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    private EtcdHostException NotBooted(string why) => new("SnapshotNotBooted", session.HostName, why) { Subject = member };
+    private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotNotBooted, session.HostName, why) { Subject = member };
 
     // What a workstation that went away left behind goes a quarter of an hour after its last write; where the host restarted since, with
     // the next snapshot. The programs are copied before the upload, during which the member may end and another process get its number.

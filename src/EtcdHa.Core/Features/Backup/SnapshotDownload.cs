@@ -26,7 +26,8 @@ internal static class SnapshotDownload
                 using FileStream file = File.OpenRead(part);
                 saved = SnapshotReader.Read(file, path, cancellationToken);
                 return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.SealBroken) ? Task.CompletedTask
-                    : throw new EtcdClusterException("EtcdSnapshotDamaged", member, "it does not have the checksum that came with it");
+                    : throw new EtcdClusterException(
+                        EtcdError.EtcdSnapshotDamaged, member, "it does not have the checksum that came with it");
             });
         return saved!;
     }

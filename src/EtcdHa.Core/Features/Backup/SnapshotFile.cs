@@ -37,7 +37,7 @@ internal static class SnapshotFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, "EtcdSnapshotUnwritable", path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
         }
     }
 }

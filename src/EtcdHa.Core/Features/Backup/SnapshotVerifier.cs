@@ -82,7 +82,7 @@ internal static class SnapshotVerifier
     {
         if (snapshot.IsAuthEnabled == true)
         {
-            throw new EtcdStagingException("SnapshotAuthEnabled", snapshot.Path);
+            throw new EtcdStagingException(EtcdError.SnapshotAuthEnabled, snapshot.Path);
         }
 
         long start = Stopwatch.GetTimestamp();
@@ -129,7 +129,7 @@ internal static class SnapshotVerifier
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, "EtcdSnapshotUnreadable", path, e.Message);
+            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnreadable, path, e.Message);
         }
     }
 }

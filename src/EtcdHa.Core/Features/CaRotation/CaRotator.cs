@@ -237,7 +237,7 @@ internal sealed class CaRotator(
             () => quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
         if (view.Quorum.Problems is { Count: > 0 } problems)
         {
-            throw new EtcdClusterException("ClusterNotRight", topology, string.Join("; ", problems)) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.ClusterNotRight, topology, string.Join("; ", problems)) { Subject = topology };
         }
     }
 
@@ -308,7 +308,8 @@ internal sealed class CaRotator(
                 updated(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
             },
             _failures.Events.HostFailed,
-            (member, failed) => _failures.Events.HostFailed(member, new EtcdClusterException("MemberNotDisturbed", member, failed.Name)),
+            (member, failed)
+                => _failures.Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
             cancellationToken, areCutOff: _isCaExpired);
     }
 
@@ -366,7 +367,7 @@ internal sealed class CaRotator(
             string host = client.Session.HostName;
             if (!await _files.AreOwnAsync(client.Session, _files.OfApiServer, cancellationToken))
             {
-                throw new EtcdHostException("ClientAuthorityDiffers", host, _files.OfApiServer) { Subject = host };
+                throw new EtcdHostException(EtcdError.ClientAuthorityDiffers, host, _files.OfApiServer) { Subject = host };
             }
 
             // A member's host has the client certificate that was made for it; elsewhere the first one's is as good.
@@ -429,7 +430,7 @@ internal sealed class CaRotator(
         bool mayCutOff = !settings.IsRollback || pass == EtcdAuthorityPass.Drop || _rotation.WasOldDropped;
         if (mayCutOff && await UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
         {
-            throw new EtcdClusterException("ClientsUnknown", topology, string.Join(", ", unknown));
+            throw new EtcdClusterException(EtcdError.ClientsUnknown, topology, string.Join(", ", unknown));
         }
     }
 
@@ -439,7 +440,7 @@ internal sealed class CaRotator(
         if (OldLeaves(found).FirstOrDefault() is { } old)
         {
             string why = $"{string.Join(", ", old)}: not signed by the CA that stays, or not served";
-            throw new EtcdClusterException("AuthorityNotProven", old.Key, why);
+            throw new EtcdClusterException(EtcdError.AuthorityNotProven, old.Key, why);
         }
     }
 
@@ -471,7 +472,7 @@ internal sealed class CaRotator(
     {
         if (!await _files.AreOwnAsync(session, _files.OfMember, cancellationToken))
         {
-            throw new EtcdHostException("HostAuthorityDiffers", session.HostName, _files.OfMember) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostAuthorityDiffers, session.HostName, _files.OfMember) { Subject = member };
         }
     }
 

@@ -15,7 +15,7 @@ internal static class RotationOrder
         bool isItsTurn = begun is null ? asked is EtcdAuthorityPass.All or EtcdAuthorityPass.Trust && !isRollback
             : asked == EtcdAuthorityPass.All || asked == first || asked == first + 1;
         string found = begun is null ? "no rotation is under way" : $"the last pass that was begun is {begun}";
-        return !isItsTurn ? throw new EtcdClusterException("AuthorityPassRefused", isRollback ? "Undo" : asked, found)
+        return !isItsTurn ? throw new EtcdClusterException(EtcdError.AuthorityPassRefused, isRollback ? "Undo" : asked, found)
             : asked == EtcdAuthorityPass.All ? All[Array.IndexOf(All, first)..]
             : [asked];
     }

@@ -38,7 +38,7 @@ internal sealed class RotationVerifier(
     {
         (IReadOnlyList<EtcdAuthorityProbe> probes, string? wrong) = await new Poll(clock, time, settings.Pause).UntilAsync(
             () => TryAsync(member, cancellationToken), result => result.Wrong is null, cancellationToken);
-        return wrong is null ? probes : throw new EtcdClusterException("AuthorityNotProven", member, wrong);
+        return wrong is null ? probes : throw new EtcdClusterException(EtcdError.AuthorityNotProven, member, wrong);
     }
 
     public void Dispose() => _probes.Dispose();

@@ -48,7 +48,7 @@ internal sealed class CertificateRenewal(
         if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
             throw new EtcdCertificateException(
-                "CertificateAuthorityKeyMissing", _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
+                EtcdError.CertificateAuthorityKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
@@ -75,7 +75,7 @@ internal sealed class CertificateRenewal(
             {
                 foreach (EtcdMember other in renewals.Skip(i + 1).Select(r => r.Member))
                 {
-                    events.HostFailed(other, new EtcdClusterException("MemberNotDisturbed", other, member.Name));
+                    events.HostFailed(other, new EtcdClusterException(EtcdError.MemberNotDisturbed, other, member.Name));
                 }
 
                 return false;
@@ -236,7 +236,7 @@ internal sealed class CertificateRenewal(
         if (others.Length > 0)
         {
             throw new EtcdHostException(
-                "CertificatesElsewhere", session.HostName, string.Join(", ", others), topology.CertificatesDirectory)
+                EtcdError.CertificatesElsewhere, session.HostName, string.Join(", ", others), topology.CertificatesDirectory)
             { Subject = member };
         }
     }
@@ -262,7 +262,7 @@ internal sealed class CertificateRenewal(
         }
         while (await poll.NextAsync(cancellationToken));
         string names = string.Join(", ", refusing.Select(m => m.Name));
-        throw new EtcdCertificateException("PeerCertificateRefused", member, names) { Subject = member };
+        throw new EtcdCertificateException(EtcdError.PeerCertificateRefused, member, names) { Subject = member };
     }
 
     // One that does not answer refuses nobody.
@@ -291,7 +291,7 @@ internal sealed class CertificateRenewal(
         if (CertificateDocument.ReadAll(seen.CaPem).Count(ca => ca?.Sha256 == signer) < files.Length)
         {
             string paths = string.Join(", ", files.Select(f => f.Path));
-            throw new EtcdHostException("RenewalAuthorityDiffers", session.HostName, paths, _folder.CaCertificatePath)
+            throw new EtcdHostException(EtcdError.RenewalAuthorityDiffers, session.HostName, paths, _folder.CaCertificatePath)
             {
                 Subject = member,
             };
@@ -305,7 +305,7 @@ internal sealed class CertificateRenewal(
         string missing = string.Join(", ", sources.Except(peer.AlternativeNames.Select(n => n.Value)));
         if (missing.Length > 0)
         {
-            throw new EtcdCertificateException("PeerSourceMissing", member, missing) { Subject = member };
+            throw new EtcdCertificateException(EtcdError.PeerSourceMissing, member, missing) { Subject = member };
         }
     }
 
@@ -380,13 +380,14 @@ internal sealed class CertificateRenewal(
             if (other is not null && poll.Elapsed >= settings.ServedTime)
             {
                 throw new EtcdCertificateException(
-                    "CertificateNotServed", member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
+                    EtcdError.CertificateNotServed, member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
                 { Subject = member };
             }
 
             if (!await poll.NextAsync(cancellationToken))
             {
-                throw new EtcdTimeoutException("RenewalNotProven", member, settings.HealthTime.TotalSeconds, why) { Subject = member };
+                throw new EtcdTimeoutException(
+                    EtcdError.RenewalNotProven, member, settings.HealthTime.TotalSeconds, why) { Subject = member };
             }
         }
     }

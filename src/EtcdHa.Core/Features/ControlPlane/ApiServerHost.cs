@@ -70,7 +70,7 @@ internal sealed class ApiServerHost(
     {
         if (RestartObstacle is { } obstacle)
         {
-            throw new EtcdHostException("ApiServerNotRestarted", HostName, obstacle) { Subject = HostName };
+            throw new EtcdHostException(EtcdError.ApiServerNotRestarted, HostName, obstacle) { Subject = HostName };
         }
     }
 
@@ -98,7 +98,8 @@ internal sealed class ApiServerHost(
         }
     }
 
-    public EtcdHostException NotBack(string why) => new("ApiServerNotBack", HostName, timeout.TotalSeconds, why) { Subject = HostName };
+    public EtcdHostException NotBack(string why)
+        => new(EtcdError.ApiServerNotBack, HostName, timeout.TotalSeconds, why) { Subject = HostName };
 
     /// <param name="keepsCopy">True keeps the old manifest. The copy is outside the folder, because the kubelet would run it too.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerManifestChanged</c>.</exception>
@@ -110,7 +111,7 @@ internal sealed class ApiServerHost(
         string sha256 = Sha256Sum.Of(Encoding.UTF8.GetBytes(old));
         if (state.Paths[step.Path].Sha256 != sha256)
         {
-            throw new EtcdHostException("ApiServerManifestChanged", HostName, step.Path) { Subject = HostName };
+            throw new EtcdHostException(EtcdError.ApiServerManifestChanged, HostName, step.Path) { Subject = HostName };
         }
 
         string kept = UnixPath.Join(outside, $"kube-apiserver.yaml.{sha256[..8]}");

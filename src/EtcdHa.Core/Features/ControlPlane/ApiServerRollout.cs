@@ -93,7 +93,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         {
             if (!await poll.NextAsync(cancellationToken))
             {
-                throw new EtcdHostException("ApiServerLastReady", server.HostName) { Subject = server.HostName };
+                throw new EtcdHostException(EtcdError.ApiServerLastReady, server.HostName) { Subject = server.HostName };
             }
         }
     }

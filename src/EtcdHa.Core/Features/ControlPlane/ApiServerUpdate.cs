@@ -41,18 +41,18 @@ internal sealed class ApiServerUpdate(
         await client.ObserveAsync(cancellationToken, mustBeOurs: true);
         if (!mayBeOthers && !ControlPlaneInspector.UsesMembers(rows))
         {
-            throw Refused("ApiServerUsesOtherEtcd", string.Join(", ", Found.Manifest!.Servers), topology);
+            throw Refused(EtcdError.ApiServerUsesOtherEtcd, string.Join(", ", Found.Manifest!.Servers), topology);
         }
 
         if (!Found.IsKubeletRunning)
         {
-            throw Refused("ApiServerKubeletStopped");
+            throw Refused(EtcdError.ApiServerKubeletStopped);
         }
 
         IReadOnlyList<string> endpoints = topology.ClientUrls();
         _desired = rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok) ? Found.Text
             : (Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null)
-                ?? throw Refused("ApiServerManifestForeign", HostApiServer.Path, string.Join(',', endpoints));
+                ?? throw Refused(EtcdError.ApiServerManifestForeign, HostApiServer.Path, string.Join(',', endpoints));
         if (Restarts && !IsDue)
         {
             server.RequireRestartable();
@@ -74,7 +74,7 @@ internal sealed class ApiServerUpdate(
         bool isPlainRestart = Restarts && !IsDue;
         if (Unserved(answers) is { Length: > 0 } unserved && !(isPlainRestart && answers.Any(a => a.Healthy)))
         {
-            throw Refused("ApiServerNotServed", unserved);
+            throw Refused(EtcdError.ApiServerNotServed, unserved);
         }
 
         IReadOnlyList<EtcdStepResult> files = await client.PlaceAsync(staged, cancellationToken);
@@ -145,6 +145,6 @@ internal sealed class ApiServerUpdate(
         throw server.NotBack(why);
     }
 
-    private EtcdHostException Refused(string errorId, params object[] arguments)
+    private EtcdHostException Refused(EtcdError errorId, params object[] arguments)
         => new(errorId, [Session.HostName, .. arguments]) { Subject = Session.HostName };
 }

@@ -47,7 +47,7 @@ internal static class ClientFilesCopier
         string ca = UnixPath.Join(certificatesDirectory, files[0].RelativePath);
         IReadOnlyList<HostStep> steps = ClientSteps.Files(certificatesDirectory, files);
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        var refusal = new EtcdHostException("ClientAuthorityDiffers", session.HostName, ca) { Subject = session.HostName };
+        var refusal = new EtcdHostException(EtcdError.ClientAuthorityDiffers, session.HostName, ca) { Subject = session.HostName };
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceAuthority ? null : refusal);
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
@@ -66,7 +66,7 @@ internal static class ClientFilesCopier
             && placed.Supersedes(staged, stagedCa, topology.CertificateValidity, DateTimeOffset.UtcNow))
         {
             string refresh = RefreshCommand.For(topology, client.StagingPath);
-            throw new EtcdClusterException("LocalStateStale", $"{session.HostName} has a newer {Name} certificate", refresh)
+            throw new EtcdClusterException(EtcdError.LocalStateStale, $"{session.HostName} has a newer {Name} certificate", refresh)
             {
                 Subject = session.HostName,
             };

@@ -38,7 +38,7 @@ internal sealed class ClientRenewal(
         IReadOnlyList<EtcdFoundCertificate> found = await files.OfApiServerAsync(session, cancellationToken);
         string[] others = [.. found.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
         _old = mustBeOurs && others.Length > 0
-            ? throw new EtcdHostException("ApiServerFilesElsewhere", session.HostName, string.Join(", ", others), Directory)
+            ? throw new EtcdHostException(EtcdError.ApiServerFilesElsewhere, session.HostName, string.Join(", ", others), Directory)
             {
                 Subject = session.HostName,
             }
@@ -111,7 +111,7 @@ internal sealed class ClientRenewal(
         string why = string.Join("; ", answers.Where(row => !row.Healthy).Select(row => $"{row.Member}: {row.Error}"));
         if (why.Length > 0)
         {
-            throw new EtcdClusterException("ClientNotServed", session.HostName, why) { Subject = session.HostName };
+            throw new EtcdClusterException(EtcdError.ClientNotServed, session.HostName, why) { Subject = session.HostName };
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class ClientRenewal(
     {
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
         using IssuingCa issuer = _folder.Ca.Issuer() ?? throw new EtcdCertificateException(
-            "CertificateAuthorityKeyMissing", _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
+            EtcdError.CertificateAuthorityKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
         DateTimeOffset now = clock.GetUtcNow();
         using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
         return new(

@@ -29,7 +29,7 @@ internal static class ControlPlaneInspector
         HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
         if (server.Manifest is not { Servers: var told })
         {
-            throw new EtcdHostException("ApiServerNotFound", session.HostName, HostApiServer.Path) { Subject = session.HostName };
+            throw new EtcdHostException(EtcdError.ApiServerNotFound, session.HostName, HostApiServer.Path) { Subject = session.HostName };
         }
 
         IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(told))];

@@ -48,7 +48,7 @@ internal sealed partial class ClusterImporter(
         if (entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished)
         {
             throw new EtcdClusterException(
-                "EtcdMemberUnfinished",
+                EtcdError.EtcdMemberUnfinished,
                 unfinished.Name is { Length: > 0 } name ? name : unfinished.Id,
                 string.Join(", ", unfinished.PeerUrls));
         }
@@ -63,7 +63,8 @@ internal sealed partial class ClusterImporter(
             ObservedHost host = await ObservedHost.AtAsync(session, token);
             found[member.Name] = host.Settings["name"] == member.Name
                 ? (host, await host.CertificatesAsync(session, token))
-                : throw new EtcdHostException("EtcdOfOther", host.HostName, member.Name, host.Settings["name"]) { Subject = member };
+                : throw new EtcdHostException(
+                    EtcdError.EtcdOfOther, host.HostName, member.Name, host.Settings["name"]) { Subject = member };
         }, cancellationToken);
         if (found.Count < members.Length)
         {
@@ -134,7 +135,7 @@ internal sealed partial class ClusterImporter(
             CryptographicOperations.ZeroMemory(key);
         }
 
-        throw new EtcdCertificateException("HostAuthorityKeyMissing", found.CaKeys[0].Path);
+        throw new EtcdCertificateException(EtcdError.HostAuthorityKeyMissing, found.CaKeys[0].Path);
     }
 
     // After members have changed, kubeadmcfg.yaml has their current order. A manifest keeps the order of its first start.
@@ -217,7 +218,7 @@ internal sealed partial class ClusterImporter(
         MemberUrl url = first.ClientUrl;
         HostSession session = await hosts.OpenAsync(seed, cancellationToken);
         using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, first.CertificateFiles, cancellationToken)
-            ?? throw new EtcdCertificateException("HostClientMissing", first.HostName, first.CertificateFiles[^2].Path);
+            ?? throw new EtcdCertificateException(EtcdError.HostClientMissing, first.HostName, first.CertificateFiles[^2].Path);
         EtcdMember endpoint = Reached(seed) with
         {
             Address = url.Host,

@@ -64,7 +64,7 @@ internal sealed class ClusterRefresher(
             _warnings);
         if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
         {
-            throw new EtcdStagingException("StagingFolderForeign", stagingPath, staged, given);
+            throw new EtcdStagingException(EtcdError.StagingFolderForeign, stagingPath, staged, given);
         }
 
         _warnings.AddRange(members.Where(m => m.Host is null).Select(
@@ -84,7 +84,7 @@ internal sealed class ClusterRefresher(
     private static string? MostCommon(IEnumerable<string?> values) => values.OfType<string>().GroupBy(v => v).MaxBy(g => g.Count())?.Key;
 
     private static MemberUrl UrlOf(EtcdClusterMember entry) => MemberUrl.Parse(entry.PeerUrls[0])
-        ?? throw new EtcdTopologyException("KubeadmConfigMemberAddressUnknown", entry.Name, entry.PeerUrls[0]);
+        ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, entry.PeerUrls[0]);
 
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
@@ -106,7 +106,7 @@ internal sealed class ClusterRefresher(
     }
 
     private EtcdClusterException NotFound()
-        => new("RefreshClusterNotFound", given, string.Join("; ", given.Members.Select(m => $"{m}: {Describe(m.Address)}")))
+        => new(EtcdError.RefreshClusterNotFound, given, string.Join("; ", given.Members.Select(m => $"{m}: {Describe(m.Address)}")))
         {
             Subject = given,
         };
@@ -235,7 +235,7 @@ internal sealed class ClusterRefresher(
             ?? given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
         string address = url.IsAddress ? url.Host
             : MemberUrl.Parse(host?.Files.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host
-            : old?.Address ?? throw new EtcdTopologyException("KubeadmConfigMemberAddressUnknown", entry.Name, url);
+            : old?.Address ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, url);
         EtcdMember member = (old ?? new(entry.Name, address)) with
         {
             Name = entry.Name,

@@ -25,7 +25,7 @@ internal static class ImportedStaging
         bool isImported = folder.Files.Exists(folder.TopologyPath) && !StagingContent.Of(stagingPath).HasMemberKeys;
         if (!isImported && folder.Files.Entries(folder.Path).Any())
         {
-            throw new EtcdStagingException("StagingFolderUsed", folder.Path);
+            throw new EtcdStagingException(EtcdError.StagingFolderUsed, folder.Path);
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed record ObservedHost(
         {
             string urls = Settings["listen-client-urls"] ?? "http://localhost:2379";
             MemberUrl url = urls.Split(',').Select(u => MemberUrl.Parse(u.Trim())).FirstOrDefault(u => u?.Scheme == "https")
-                ?? throw new EtcdHostException("EtcdWithoutTls", HostName, urls) { Subject = HostName };
+                ?? throw new EtcdHostException(EtcdError.EtcdWithoutTls, HostName, urls) { Subject = HostName };
             return url with { Host = url.Host switch { "0.0.0.0" or "localhost" => "127.0.0.1", "::" => "::1", var host => host } };
         }
     }
@@ -81,8 +81,8 @@ internal sealed record ObservedHost(
         if (!answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
         {
             throw running is [{ } other, ..]
-                ? Refused("EtcdNotStaticPod", other, UnitOf(other), MemberSteps.ManifestPath)
-                : Refused("EtcdNotFound", MemberSteps.ManifestPath);
+                ? Refused(EtcdError.EtcdNotStaticPod, other, UnitOf(other), MemberSteps.ManifestPath)
+                : Refused(EtcdError.EtcdNotFound, MemberSteps.ManifestPath);
         }
 
         string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
@@ -90,12 +90,12 @@ internal sealed record ObservedHost(
             : answer.Of(KubeletFacts.Query).Kubeconfig ?? answer.Value("control-plane");
         if (evidence is not null)
         {
-            throw Refused("EtcdStacked", evidence);
+            throw Refused(EtcdError.EtcdStacked, evidence);
         }
 
         ObservedPod? pod = ObservedPod.Read(manifest);
         EtcdProcess own = running.FirstOrDefault(p => p.Settings["name"] == pod?.Settings([])["name"])
-            ?? (running is [{ } any, ..] ? any : throw Refused("EtcdNotFound", MemberSteps.ManifestPath));
+            ?? (running is [{ } any, ..] ? any : throw Refused(EtcdError.EtcdNotFound, MemberSteps.ManifestPath));
         return new(
             session.HostName, manifest, pod is null ? own.Settings : own.Settings.OnHost(pod.Volumes),
             answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
@@ -108,7 +108,8 @@ internal sealed record ObservedHost(
         string UnitOf(EtcdProcess process)
             => answer.Rows("unit", 2).FirstOrDefault(u => u[0] == $"{process.Id}") is [_, { Length: > 0 } unit] ? unit : "another program";
 
-        EtcdHostException Refused(string id, params object[] what) => new(id, [session.HostName, .. what]) { Subject = session.HostName };
+        EtcdHostException Refused(EtcdError id, params object[] what)
+            => new(id, [session.HostName, .. what]) { Subject = session.HostName };
     }
 
     /// <summary>The texts of the certificates by kubeadm's names, the CA's among them; what is not there is left out.</summary>

@@ -96,14 +96,15 @@ internal sealed class ClusterInstaller(
         string wrong = string.Join("; ", files.Where(f => !f.Passed).Select(f => $"{f.Member}: {f.Path}: {string.Join(", ", f.Findings)}"));
         if (wrong.Length > 0)
         {
-            failed(new EtcdHostException("ClusterFilesWrong", wrong) { Subject = run.Topology });
+            failed(new EtcdHostException(EtcdError.ClusterFilesWrong, wrong) { Subject = run.Topology });
         }
 
         await Started(cancellationToken);
         (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, may, asked, events, cancellationToken);
         if (why.Length > 0)
         {
-            failed(new EtcdTimeoutException("ClusterNotHealthy", settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
+            failed(
+                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
         }
         else if (!plan.IsEmpty && planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null }))
         {
@@ -202,7 +203,7 @@ internal sealed class ClusterInstaller(
         {
             EtcdMember member = host.First().Member;
             string why = string.Join("; ", host.Select(Text));
-            events.HostFailed(member, new EtcdHostException("HostNotFit", host.Key, why) { Subject = member });
+            events.HostFailed(member, new EtcdHostException(EtcdError.HostNotFit, host.Key, why) { Subject = member });
         }
 
         return errors.Length == 0;

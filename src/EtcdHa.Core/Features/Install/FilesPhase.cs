@@ -58,7 +58,7 @@ internal sealed class FilesPhase : HostPhase
         if (wrong.Length > 0)
         {
             (string host, string folder) = (facts.Target.HostName, facts.Target.Topology.CertificatesDirectory);
-            throw new EtcdHostException("HostKeysMissing", host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
+            throw new EtcdHostException(EtcdError.HostKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
         }
 
         // Without openssl on the host the certificate beside it stands for the key.

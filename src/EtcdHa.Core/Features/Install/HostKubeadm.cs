@@ -54,13 +54,14 @@ internal static class HostKubeadm
         return answer.ExitCode switch
         {
             0 => (version, Encoding.UTF8.GetString(Convert.FromBase64String(answer.Answer.Value("manifest") ?? ""))),
-            Missing => throw Error("KubeadmMissing"),
-            ConfigMissing => throw Error("KubeadmConfigMissing", MemberSteps.KubeadmConfigPath),
-            UnshareMissing => throw Error("RemoteToolMissing", "unshare (package util-linux)"),
-            _ => throw Error("KubeadmFailed", version, site.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
+            Missing => throw Error(EtcdError.KubeadmMissing),
+            ConfigMissing => throw Error(EtcdError.KubeadmConfigMissing, MemberSteps.KubeadmConfigPath),
+            UnshareMissing => throw Error(EtcdError.RemoteToolMissing, "unshare (package util-linux)"),
+            _ => throw Error(
+                EtcdError.KubeadmFailed, version, site.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
         };
 
-        EtcdHostException Error(string id, params object?[] arguments)
+        EtcdHostException Error(EtcdError id, params object?[] arguments)
             => new(id, [site.HostName, .. arguments]) { Subject = site.Member };
     }
 
@@ -85,8 +86,9 @@ internal static class HostKubeadm
         return answer.ExitCode switch
         {
             0 => [.. answer.Answer.Values("image").Select(image => Read(image, answer.Answer.Value("kubernetes") ?? ""))],
-            Missing => throw new EtcdHostException("KubeadmMissing", host) { Subject = host },
-            _ => throw new EtcdHostException("KubeadmImagesFailed", host, RemoteText.LastLines(answer.ErrorOutput.Span)) { Subject = host },
+            Missing => throw new EtcdHostException(EtcdError.KubeadmMissing, host) { Subject = host },
+            _ => throw new EtcdHostException(
+                EtcdError.KubeadmImagesFailed, host, RemoteText.LastLines(answer.ErrorOutput.Span)) { Subject = host },
         };
     }
 

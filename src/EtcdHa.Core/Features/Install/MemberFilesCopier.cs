@@ -39,7 +39,8 @@ internal static class MemberFilesCopier
         string ca = CaPath(target);
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target));
         return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
-            ? throw new EtcdHostException("HostAuthorityUnknown", target.HostName, ca, target.StagingPath) { Subject = target.Member }
+            ? throw new EtcdHostException(
+                EtcdError.HostAuthorityUnknown, target.HostName, ca, target.StagingPath) { Subject = target.Member }
             : changes;
     }
 
@@ -47,5 +48,5 @@ internal static class MemberFilesCopier
         => UnixPath.Join(target.Topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     private static EtcdHostException Refusal(MemberTarget target)
-        => new("HostAuthorityDiffers", target.HostName, CaPath(target)) { Subject = target.Member };
+        => new(EtcdError.HostAuthorityDiffers, target.HostName, CaPath(target)) { Subject = target.Member };
 }

@@ -67,7 +67,7 @@ internal static class PlanDocument
     };
 
     private static EtcdPlanException Invalid(string fileName, string why, Exception? cause = null)
-        => new(cause, "EtcdPlanFileInvalid", fileName, why);
+        => new(cause, EtcdError.EtcdPlanFileInvalid, fileName, why);
 
     // To write, no topology is needed.
     private static JsonSerializerOptions Options(EtcdTopology? topology) => new()

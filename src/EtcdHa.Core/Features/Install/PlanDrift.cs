@@ -18,7 +18,7 @@ internal static class PlanDrift
         {
             string more = all.Length > MostNamed ? $"; and {all.Length - MostNamed} more" : "";
             string what = string.Join("; ", all.Take(MostNamed)) + more;
-            throw new EtcdPlanException("EtcdPlanDrifted", what + "; nothing was touched") { Subject = plan };
+            throw new EtcdPlanException(EtcdError.EtcdPlanDrifted, what + "; nothing was touched") { Subject = plan };
         }
     }
 

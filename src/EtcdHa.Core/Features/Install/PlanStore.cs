@@ -13,7 +13,7 @@ internal static class PlanStore
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdPlanException(e, "EtcdPlanFileInvalid", path, e.Message);
+            throw new EtcdPlanException(e, EtcdError.EtcdPlanFileInvalid, path, e.Message);
         }
     }
 
@@ -26,14 +26,14 @@ internal static class PlanStore
         {
             if (!replace && File.Exists(path) && File.ReadAllText(path) != text)
             {
-                throw new EtcdPlanException("EtcdPlanFileExists", path);
+                throw new EtcdPlanException(EtcdError.EtcdPlanFileExists, path);
             }
 
             WorkstationFile.WriteAtomically(path, text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
         {
-            throw new EtcdPlanException(e, "EtcdPlanFileUnwritable", path, e.Message);
+            throw new EtcdPlanException(e, EtcdError.EtcdPlanFileUnwritable, path, e.Message);
         }
     }
 }

@@ -78,7 +78,7 @@ internal static class StaticPodInstaller
     {
         if (answer.Of(HostEtcd.StoppedQuery) is not null)
         {
-            throw new EtcdHostException("EtcdMemberStopped", target.HostName, target.Member) { Subject = target.Member };
+            throw new EtcdHostException(EtcdError.EtcdMemberStopped, target.HostName, target.Member) { Subject = target.Member };
         }
 
         string desired = InitialClusterState.For(target.Topology, manifest ?? EtcdManifest.Write(target.Topology, target.Member));
@@ -112,7 +112,8 @@ internal static class StaticPodInstaller
         ];
         if (findings.Length > 0)
         {
-            throw new EtcdHostException("MemberFilesWrong", target.HostName, string.Join("; ", findings)) { Subject = target.Member };
+            throw new EtcdHostException(
+                EtcdError.MemberFilesWrong, target.HostName, string.Join("; ", findings)) { Subject = target.Member };
         }
     }
 }

@@ -81,7 +81,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
                 await RequireRoomAsync(view, cancellationToken);
                 break;
             default:
-                throw new EtcdClusterException("EtcdAlarmNotCleared", topology, $"what alarm {alarm} means is not known");
+                throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, topology, $"what alarm {alarm} means is not known");
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
         if (left.FirstOrDefault(l => l.Alarm == alarm) is { } again)
         {
             string why = $"{again} was raised again{await MostKeysAsync(view, cancellationToken)}";
-            throw new EtcdClusterException("EtcdAlarmNotCleared", topology, why) { Subject = again };
+            throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, topology, why) { Subject = again };
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
     {
         if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
         {
-            throw new EtcdClusterException("EtcdSizeUnknown", other.Name, "it is not in the topology") { Subject = other };
+            throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, other.Name, "it is not in the topology") { Subject = other };
         }
 
         EtcdDefragmentation[] full =
@@ -134,13 +134,13 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", and its quota is not known")));
             found += await MostKeysAsync(view, cancellationToken);
-            throw new EtcdClusterException("EtcdStillFull", topology, found) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdStillFull, topology, found) { Subject = topology };
         }
     }
 
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
     private static EtcdMember EndpointOf(ClusterView view) => view.Endpoint
-        ?? throw new EtcdClusterException("EtcdMembersUnknown", view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
+        ?? throw new EtcdClusterException(EtcdError.EtcdMembersUnknown, view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
         {
             Subject = view.Quorum,
         };

@@ -101,7 +101,8 @@ internal static class ClusterMeasurement
         catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException
             && !cancellationToken.IsCancellationRequested)
         {
-            throw new EtcdClusterException(e, "EtcdMetricsUnread", member.Name, url, e.GetBaseException().Message) { Subject = member };
+            throw new EtcdClusterException(
+                e, EtcdError.EtcdMetricsUnread, member.Name, url, e.GetBaseException().Message) { Subject = member };
         }
     }
 }

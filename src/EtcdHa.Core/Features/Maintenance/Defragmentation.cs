@@ -28,7 +28,7 @@ internal sealed class Defragmentation(
         if (found?.Health?.DbSize is not { } size)
         {
             string why = found?.Reason ?? "it is no member of the cluster";
-            throw new EtcdClusterException("EtcdSizeUnknown", member.Name, why) { Subject = member };
+            throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, member.Name, why) { Subject = member };
         }
 
         return new EtcdDefragmentation
@@ -61,7 +61,7 @@ internal sealed class Defragmentation(
                 ended(await RunAsync(member, token));
             },
             events.HostFailed,
-            (member, failed) => events.HostFailed(member, new EtcdClusterException("MemberNotDisturbed", member, failed.Name)),
+            (member, failed) => events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
             cancellationToken,
             step: EtcdQuorumStep.Defragment);
     }
@@ -92,7 +92,7 @@ internal sealed class Defragmentation(
         else if (data / _bytesPerSecond > settings.LongestSilence.TotalSeconds)
         {
             string time = (data / _bytesPerSecond).ToString("0", CultureInfo.InvariantCulture);
-            throw new EtcdClusterException("EtcdDefragmentationSlow", member.Name, time) { Subject = member };
+            throw new EtcdClusterException(EtcdError.EtcdDefragmentationSlow, member.Name, time) { Subject = member };
         }
         else
         {
@@ -142,7 +142,7 @@ internal sealed class Defragmentation(
         if (free < needed)
         {
             (string has, string needs) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
-            throw new EtcdClusterException("EtcdDefragmentationNoRoom", member.Name, path, has, needs) { Subject = member };
+            throw new EtcdClusterException(EtcdError.EtcdDefragmentationNoRoom, member.Name, path, has, needs) { Subject = member };
         }
     }
 

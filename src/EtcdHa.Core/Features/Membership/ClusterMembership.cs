@@ -117,7 +117,7 @@ internal sealed class ClusterMembership(
         if (due.Any(r => r.Source == RenewalSource.Requests))
         {
             string key = new StagingFolder(request.StagingPath).CaKeyPath;
-            throw new EtcdCertificateException("CertificateAuthorityKeyMissing", key, Member.Name, string.Join(", ", names));
+            throw new EtcdCertificateException(EtcdError.CertificateAuthorityKeyMissing, key, Member.Name, string.Join(", ", names));
         }
 
         if (failures.Count > 0 || !await certificates.RenewAllAsync(due, _ => { }, failures.Events, cancellationToken))
@@ -178,7 +178,7 @@ internal sealed class ClusterMembership(
         return await _quorumGuard.ChangeMembersAsync(
             new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, Member), cancellationToken,
             view => view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
-                ? new EtcdClusterException("EtcdMemberServes", Member.Name) { Subject = back }
+                ? new EtcdClusterException(EtcdError.EtcdMemberServes, Member.Name) { Subject = back }
                 : null);
     }
 
@@ -231,12 +231,12 @@ internal sealed class ClusterMembership(
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsListKnown, cancellationToken)).Quorum;
             if (!now.IsListKnown)
             {
-                throw new EtcdClusterException("EtcdMembersUnknown", Topology, string.Join("; ", now.Problems)) { Subject = now };
+                throw new EtcdClusterException(EtcdError.EtcdMembersUnknown, Topology, string.Join("; ", now.Problems)) { Subject = now };
             }
 
             if (seen.DataIds is { } ids && now.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
             {
-                throw new EtcdHostException("HostDataInUse", session.HostName, still.Name) { Subject = still };
+                throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, still.Name) { Subject = still };
             }
 
             MemberState state = await session.QueryAsync(MemberState.Query(Topology, Member, options), cancellationToken);
@@ -318,12 +318,12 @@ internal sealed class ClusterMembership(
         if (found != id)
         {
             string change = $"{Topology.DataDirectory} there is to hold the data of member {id} → {found}";
-            throw new EtcdHostException("MemberIdentityChanges", session.HostName, Member.Name, change) { Subject = Member };
+            throw new EtcdHostException(EtcdError.MemberIdentityChanges, session.HostName, Member.Name, change) { Subject = Member };
         }
 
         if (seen.Stopped is not null)
         {
-            throw new EtcdHostException("EtcdMemberStopped", session.HostName, Member) { Subject = Member };
+            throw new EtcdHostException(EtcdError.EtcdMemberStopped, session.HostName, Member) { Subject = Member };
         }
     }
 
@@ -341,7 +341,7 @@ internal sealed class ClusterMembership(
                 CheckResult way = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
                 if (way.Severity == EtcdCheckSeverity.Error)
                 {
-                    throw new EtcdHostException("HostNotFit", session.HostName, $"{way.Finding}. {way.Remedy}") { Subject = other };
+                    throw new EtcdHostException(EtcdError.HostNotFit, session.HostName, $"{way.Finding}. {way.Remedy}") { Subject = other };
                 }
             },
             cancellationToken);
@@ -399,7 +399,7 @@ internal sealed class ClusterMembership(
             events.Progress(Member, $"Waiting until it has the cluster's data: {how}");
             if (!await poll.NextAsync(cancellationToken))
             {
-                throw new EtcdTimeoutException("EtcdNotCaughtUp", Member.Name, limit.TotalSeconds, how) { Subject = Member };
+                throw new EtcdTimeoutException(EtcdError.EtcdNotCaughtUp, Member.Name, limit.TotalSeconds, how) { Subject = Member };
             }
         }
     }

@@ -36,7 +36,7 @@ internal static class ImageCheck
     {
         (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, look);
         string image = EtcdImage.For(subject.Topology);
-        CheckResult result = failure is { ErrorId: "ImageToolMissing" }
+        CheckResult result = failure is { Id: EtcdError.ImageToolMissing }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
             : tool is null ? Inform(Kind, "not looked for, as it is not clear which container runtime is to have it")
             : Evaluate(Kind, tool, image, answer, "", "bring the image to the host, such as with ctr -n k8s.io images import");

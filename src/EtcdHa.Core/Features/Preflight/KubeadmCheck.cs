@@ -21,7 +21,7 @@ internal sealed class KubeadmCheck : IHostCheck
         string desired = subject.Topology.KubernetesVersion;
         string other = $"{(version is "" ? "of an unknown version" : version)}, the topology's is {desired}";
         yield return version is null && isNeeded
-            ? CheckResult.Of(Kind, new EtcdHostException("KubeadmMissing", subject.HostName), subject.HostName)
+            ? CheckResult.Of(Kind, new EtcdHostException(EtcdError.KubeadmMissing, subject.HostName), subject.HostName)
             : version is null ? Inform(Kind, "not on the host; the manifest is written without it")
             : KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(desired) ? Pass(Kind, version, version)
             : (isNeeded ? Warn(Kind, other, Remedy) : Inform(Kind, other)) with { Value = version };

@@ -37,10 +37,11 @@ internal sealed class RuntimeCheck : IHostCheck
         }
         catch (EtcdHostException e)
         {
-            EtcdHostCheckKind kind = e.ErrorId switch
+            EtcdHostCheckKind kind = e.Id switch
             {
-                "CgroupDriverMismatch" => EtcdHostCheckKind.CgroupDriver,
-                "KubeletSettingWithoutFile" or "KubeletFlagRemoved" or "KubeletFieldUnknown" => EtcdHostCheckKind.Kubelet,
+                EtcdError.CgroupDriverMismatch => EtcdHostCheckKind.CgroupDriver,
+                EtcdError.KubeletSettingWithoutFile or EtcdError.KubeletFlagRemoved or EtcdError.KubeletFieldUnknown
+                    => EtcdHostCheckKind.Kubelet,
                 _ => EtcdHostCheckKind.ContainerRuntime,
             };
             return [CheckResult.Of(kind, e, subject.HostName)];
@@ -75,7 +76,7 @@ internal sealed class RuntimeCheck : IHostCheck
                     $"Install-EtcdKubeletService gives the kubelet {driver}; "
                         + $"or set {configured} in {runtime.DriverSetting} and restart the runtime.")
                     with
-                { Value = driver, ErrorId = "CgroupDriverMismatch" };
+                { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };
         }
     }
 }

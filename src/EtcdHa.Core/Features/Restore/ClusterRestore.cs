@@ -73,7 +73,7 @@ internal sealed class ClusterRestore(
         if (Members.Length <= missing.Length)
         {
             string names = string.Join(", ", missing.Select(m => m.Name));
-            throw new EtcdClusterException("RestoreWithoutQuorum", names) { Subject = request.Topology };
+            throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = request.Topology };
         }
 
         RestoreMark[] marks =
@@ -175,7 +175,8 @@ internal sealed class ClusterRestore(
             await Backups.TakeFirstBackupAsync(Members, cancellationToken);
         }
 
-        return written > 0 ? throw new EtcdClusterException("RestoreAlreadyFinished", _desired, written) { Subject = _desired } : result;
+        return written > 0 ? throw new EtcdClusterException(EtcdError.RestoreAlreadyFinished, _desired, written) { Subject = _desired }
+            : result;
     }
 
     /// <summary>Proves that the cluster's own list has the members that were planned, as voters, and no others.</summary>
@@ -187,7 +188,8 @@ internal sealed class ClusterRestore(
         string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
         if (!found.IsListKnown || listed != planned)
         {
-            throw new EtcdClusterException("RestoredMembersDiffer", desired, found.IsListKnown ? listed : "?", planned) { Subject = found };
+            throw new EtcdClusterException(
+                EtcdError.RestoredMembersDiffer, desired, found.IsListKnown ? listed : "?", planned) { Subject = found };
         }
 
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
@@ -224,7 +226,7 @@ internal sealed class ClusterRestore(
         if (unnamed.Length > 0)
         {
             string why = string.Join("; ", unnamed.Select(name => silent[name].TrimEnd('.')));
-            throw new EtcdClusterException("HostMayServe", string.Join(", ", unnamed), why) { Subject = request.Topology };
+            throw new EtcdClusterException(EtcdError.HostMayServe, string.Join(", ", unnamed), why) { Subject = request.Topology };
         }
     }
 
@@ -233,20 +235,20 @@ internal sealed class ClusterRestore(
         EtcdQuorum now = (await _quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
         if (now.HasQuorum == true)
         {
-            throw new EtcdClusterException("EtcdStillServes", request.Topology) { Subject = now };
+            throw new EtcdClusterException(EtcdError.EtcdStillServes, request.Topology) { Subject = now };
         }
 
         // Once their etcds run, they may serve.
         EtcdMember[] able = DataGroup.Largest(Open.Where(m => !IsDone(m)), m => _found[m.Name].Data);
         if (able.Length > request.Topology.Members.Count / 2)
         {
-            throw new EtcdClusterException("EtcdMayServe", string.Join(", ", able.Select(m => m.Name))) { Subject = now };
+            throw new EtcdClusterException(EtcdError.EtcdMayServe, string.Join(", ", able.Select(m => m.Name))) { Subject = now };
         }
 
         if (source.Survivor is { } survivor && MarkOf(survivor)?.HasFile != true
             && _found.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
         {
-            throw new EtcdClusterException("SurvivorWithoutData", survivor.Name) { Subject = survivor };
+            throw new EtcdClusterException(EtcdError.SurvivorWithoutData, survivor.Name) { Subject = survivor };
         }
     }
 
@@ -316,7 +318,7 @@ internal sealed class ClusterRestore(
             RestoreTool tool = await RestoreTool.FindAsync(await hosts.OpenAsync(target.Member, token), target, hostRun.Log, token);
             _tools[target.Member.Name] = tool.CanRaiseRevision || mayKeepRevision
                 ? tool
-                : throw new EtcdHostException("RestoreKeepsRevision", target.HostName, tool.Program) { Subject = target.Member };
+                : throw new EtcdHostException(EtcdError.RestoreKeepsRevision, target.HostName, tool.Program) { Subject = target.Member };
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
         {
@@ -432,7 +434,7 @@ internal sealed class ClusterRestore(
         long quota = armed.DbSizeQuota ?? EtcdQuota.Of(_desired, armed.Member!);
         if (armed.DbSize >= quota)
         {
-            throw new EtcdClusterException("RestoredWithoutSpace", _desired, alarms, armed.DbSize, quota) { Subject = _desired };
+            throw new EtcdClusterException(EtcdError.RestoredWithoutSpace, _desired, alarms, armed.DbSize, quota) { Subject = _desired };
         }
 
         events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");

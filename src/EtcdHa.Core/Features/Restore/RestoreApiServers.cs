@@ -35,7 +35,8 @@ internal sealed class RestoreApiServers(
             string left = string.Join(", ", _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted));
             string why = string.Join(" ", _failures.Select(f => f.Error.Message));
             return _failures.Count == 0 ? null
-                : new EtcdClusterException(_failures[0].Error, "RestoredWithoutApiServers", topology, left, why) { Subject = topology };
+                : new EtcdClusterException(
+                    _failures[0].Error, EtcdError.RestoredWithoutApiServers, topology, left, why) { Subject = topology };
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed record RestoreSource(string Id)
             : WhyForeign(found, topology);
         return why is null
             ? new(found.Sha256) { File = file, Content = found }
-            : throw new EtcdClusterException("SnapshotNotFit", file.Name, why) { Subject = found };
+            : throw new EtcdClusterException(EtcdError.SnapshotNotFit, file.Name, why) { Subject = found };
     }
 
     /// <summary>Null for a snapshot of the topology's cluster. By addresses, as each restore gives the members other IDs.</summary>
@@ -51,16 +51,16 @@ internal sealed record RestoreSource(string Id)
             await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
             RestoreSource fetched = found.Sha256 != database.Sha256
-                    ? throw new EtcdClusterException("EtcdSnapshotDamaged", Id, "it does not have the checksum that it has there")
+                    ? throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, Id, "it does not have the checksum that it has there")
                 : found.Integrity == EtcdSnapshotIntegrity.Invalid
-                    ? throw new EtcdClusterException("SurvivorDamaged", Id, found.Findings[^1]) { Subject = Survivor }
+                    ? throw new EtcdClusterException(EtcdError.SurvivorDamaged, Id, found.Findings[^1]) { Subject = Survivor }
                 : this with { File = copy, Content = found };
             copy = null;
             return fetched;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, "EtcdSnapshotUnwritable", path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
         }
         finally
         {

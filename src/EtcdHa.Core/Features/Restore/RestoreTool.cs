@@ -45,6 +45,6 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanRai
             : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));
 
         EtcdHostException Missing(string why)
-            => new("RestoreToolMissing", session.HostName, EtcdImage.For(target.Topology), why) { Subject = target.Member };
+            => new(EtcdError.RestoreToolMissing, session.HostName, EtcdImage.For(target.Topology), why) { Subject = target.Member };
     }
 }

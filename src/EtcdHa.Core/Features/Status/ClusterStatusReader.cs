@@ -34,7 +34,7 @@ internal sealed class ClusterStatusReader(
             return Evaluate(stagingPath, ClusterStatus.Nothing(topology, e switch
             {
                 OperationCanceledException => string.Create(CultureInfo.InvariantCulture, $"no answer within {time.TotalSeconds} s"),
-                EtcdCertificateException { ErrorId: "ClientCertificateMissing" } when !throughSsh
+                EtcdCertificateException { Id: EtcdError.ClientCertificateMissing } when !throughSsh
                     => $"{e.Message} With -ThroughSsh that of a member's host is used",
                 _ => e.Message.ReplaceLineEndings(" "),
             }));

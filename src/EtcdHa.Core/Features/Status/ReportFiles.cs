@@ -39,7 +39,7 @@ internal sealed class ReportFiles
     {
         if (Paths.FirstOrDefault(Path.Exists) is { } path)
         {
-            throw new EtcdStagingException("TopologyFileExists", path);
+            throw new EtcdStagingException(EtcdError.TopologyFileExists, path);
         }
     }
 

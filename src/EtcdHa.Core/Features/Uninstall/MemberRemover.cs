@@ -62,7 +62,7 @@ internal static class MemberRemover
                 ? "the kubelet runs"
                 : $"the kubelet is {state.Kubelet.ActiveState} ({state.Kubelet.SubState}), and only it ends a static pod";
             (string host, EtcdMember member) = (session.HostName, state.Member);
-            throw new EtcdHostException("EtcdStillRuns", host, wait.TotalSeconds, paths.Data, kubelet) { Subject = member };
+            throw new EtcdHostException(EtcdError.EtcdStillRuns, host, wait.TotalSeconds, paths.Data, kubelet) { Subject = member };
         }
 
         return Results(answer);

@@ -40,7 +40,7 @@ internal static class ClusterDowngrade
             {
                 string why = string.Join("; ", open.Select(r => r.HasQuorum == true
                     ? $"{r.Member} has data of etcd {r.StorageVersion}" : $"{r.Member}: {r.Error}").DefaultIfEmpty("no member serves"));
-                throw refusal ?? new EtcdClusterException("EtcdDowngradeFailed", topology, why) { Subject = topology };
+                throw refusal ?? new EtcdClusterException(EtcdError.EtcdDowngradeFailed, topology, why) { Subject = topology };
             }
 
             // A member that cannot be asked may have data of any version.

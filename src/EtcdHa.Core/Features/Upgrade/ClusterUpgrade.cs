@@ -130,7 +130,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 .Select(g => $"{string.Join(", ", g.Select(p => p.HostName).Order(StringComparer.Ordinal))}: {g.Key}")];
             if (digests.Length > 1)
             {
-                throw new EtcdHostException("EtcdImageDiffers", same.Key.Image, string.Join("; ", digests)) { Subject = Now };
+                throw new EtcdHostException(EtcdError.EtcdImageDiffers, same.Key.Image, string.Join("; ", digests)) { Subject = Now };
             }
         }
 

@@ -17,5 +17,5 @@ internal sealed record MissingMount(string MountPoint, string Source)
 
     /// <summary>The error of a command that would use or replace the data.</summary>
     public EtcdHostException Refusal(string hostName, EtcdMember member)
-        => new("DataDirectoryNotMounted", hostName, Source, MountPoint) { Subject = member };
+        => new(EtcdError.DataDirectoryNotMounted, hostName, Source, MountPoint) { Subject = member };
 }

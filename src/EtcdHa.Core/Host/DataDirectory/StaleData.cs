@@ -35,7 +35,7 @@ internal static class StaleData
             : how == EtcdStaleData.MoveAside
                 ? [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)]
             : throw new EtcdHostException(
-                how == EtcdStaleData.Adopt ? "DataDirectoryForeign" : "DataDirectoryStale", target.HostName, found.Text)
+                how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryForeign : EtcdError.DataDirectoryStale, target.HostName, found.Text)
             {
                 Subject = target.Member,
             };
@@ -56,7 +56,7 @@ internal static class StaleData
             {
                 RemoteOutput answer = await session.ChangeAsync("move the data aside", script, MoveTimeout, cancellationToken);
                 _ = answer.ExitCode == AsideScript.InUse
-                    ? throw new EtcdHostException("DataDirectoryInUse", session.HostName, data) { Subject = data }
+                    ? throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data) { Subject = data }
                     : answer.ThrowIfFailed();
             }
         }

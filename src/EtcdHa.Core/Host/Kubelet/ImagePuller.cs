@@ -68,11 +68,11 @@ internal static class ImagePuller
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
         (ImageTool tool, ObservedRuntime? runtime) = Choose(target, facts, warnings);
         warnings.ForEach(w => log.Warning($"{target.HostName}: {w}"));
-        (EtcdStepResult step, string? digest) = await PullAsync("ImagePullFailed", image, "");
+        (EtcdStepResult step, string? digest) = await PullAsync(EtcdError.ImagePullFailed, image, "");
         List<EtcdStepResult> steps = [step];
         if (runtime is not null && SandboxImage(runtime, target.Topology) is { } sandbox)
         {
-            steps.Add((await PullAsync("SandboxImagePullFailed", sandbox, runtime.SandboxSetting)).Step);
+            steps.Add((await PullAsync(EtcdError.SandboxImagePullFailed, sandbox, runtime.SandboxSetting)).Step);
         }
 
         return new EtcdHostImage
@@ -89,7 +89,7 @@ internal static class ImagePuller
             Duration = session.Elapsed,
         };
 
-        async Task<(EtcdStepResult Step, string? Digest)> PullAsync(string errorId, string image, string setting)
+        async Task<(EtcdStepResult Step, string? Digest)> PullAsync(EtcdError errorId, string image, string setting)
         {
             log.Verbose($"{target.HostName}: {tool.Name} pull {image}");
             RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
@@ -128,7 +128,7 @@ internal static class ImagePuller
         ObservedRuntime? runtime = KubeletChoice.RuntimeFor(target.HostName, endpoint, release, facts.Runtimes, warnings);
         ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)
             ?? throw new EtcdHostException(
-                "ImageToolMissing", target.HostName, string.Join(", ", ImageTool.Names)) { Subject = target.Member };
+                EtcdError.ImageToolMissing, target.HostName, string.Join(", ", ImageTool.Names)) { Subject = target.Member };
         if (runtime is not null && !tool.Serves(runtime.Runtime))
         {
             warnings.Add($"{tool.Name} keeps its images apart from {runtime}, so the kubelet may pull the image again.");

@@ -48,7 +48,8 @@ internal static class KubeletInstaller
                     if (KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
                         string dropIn = options.DropInPath;
-                        throw new EtcdHostException("KubeletIgnoresDropIn", target.HostName, dropIn, missing) { Subject = target.Member };
+                        throw new EtcdHostException(
+                            EtcdError.KubeletIgnoresDropIn, target.HostName, dropIn, missing) { Subject = target.Member };
                     }
                 },
                 cancellationToken);
@@ -120,10 +121,10 @@ internal static class KubeletInstaller
     }
 
     /// <summary>The id of the error of a host that has no kubelet to configure; null when it has one.</summary>
-    public static string? Unfit(UnitState unit, string? version)
-        => unit.LoadState == "not-found" ? "KubeletMissing"
-            : unit.LoadState == "masked" ? "KubeletMasked"
-            : version is null ? "KubeletProgramMissing"
+    public static EtcdError? Unfit(UnitState unit, string? version)
+        => unit.LoadState == "not-found" ? EtcdError.KubeletMissing
+            : unit.LoadState == "masked" ? EtcdError.KubeletMasked
+            : version is null ? EtcdError.KubeletProgramMissing
             : null;
 
     private static async Task<UnitState> RestartAsync(
@@ -140,7 +141,7 @@ internal static class KubeletInstaller
         {
             string journal = KubeletJournal.Excerpt(answer.Text);
             string said = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
-            throw new EtcdHostException("KubeletNotRunning", target.HostName, wait.TotalSeconds, said) { Subject = target.Member };
+            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, said) { Subject = target.Member };
         }
 
         return StatScript.ReadUnitLine(answer.ThrowIfFailed().Answer);

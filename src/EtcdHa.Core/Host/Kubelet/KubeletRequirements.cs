@@ -16,17 +16,17 @@ internal static partial class KubeletRequirements
         string? pod = facts.HostName is { } name ? $"etcd-{name.ToLowerInvariant()}" : null;
         if (pod is not null && (pod.Length > LongestPodName || !PodName().IsMatch(pod)))
         {
-            yield return (EtcdHostCheckKind.NodeName, Error("NodeNameInvalid", facts.HostName, pod));
+            yield return (EtcdHostCheckKind.NodeName, Error(EtcdError.NodeNameInvalid, facts.HostName, pod));
         }
 
         KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(target.Topology.KubernetesVersion);
         if (facts.CgroupVersion == "v1" && release >= KubeletRelease.WithoutCgroupV1
             && !KubeletConfiguration.TurnsOff(options.Setting, "failCgroupV1"))
         {
-            yield return (EtcdHostCheckKind.CgroupVersion, Error("CgroupV1Refused", release));
+            yield return (EtcdHostCheckKind.CgroupVersion, Error(EtcdError.CgroupV1Refused, release));
         }
 
-        EtcdHostException Error(string id, params object?[] arguments)
+        EtcdHostException Error(EtcdError id, params object?[] arguments)
             => new(id, [target.HostName, .. arguments]) { Subject = target.Member };
     }
 

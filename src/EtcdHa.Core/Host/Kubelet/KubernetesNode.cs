@@ -34,5 +34,5 @@ internal static class KubernetesNode
 
     /// <summary>The error for a host whose kubelet has a kubeconfig; null when it has none.</summary>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string? kubeconfig)
-        => kubeconfig is null ? null : new("KubeletBelongsToCluster", hostName, kubeconfig) { Subject = member };
+        => kubeconfig is null ? null : new(EtcdError.KubeletBelongsToCluster, hostName, kubeconfig) { Subject = member };
 }

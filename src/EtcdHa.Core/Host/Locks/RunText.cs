@@ -15,16 +15,17 @@ internal static class RunText
         return output.ExitCode switch
         {
             HostLockScript.Locked when holder is not null => Locked(holder),
-            HostLockScript.Lost => new EtcdLockException("HostLockLost", host, lost) { Subject = host, Holder = holder },
-            HostLockScript.ChangedMeanwhile => new EtcdLockException("HostChangedMeanwhile", host) { Subject = host },
-            HostLockScript.Locked or HostLockScript.StepRuns => new EtcdLockException("HostStepRuns", host) { Subject = host },
-            HostLockScript.NoFlock => new EtcdHostException("RemoteToolMissing", host, "flock (package util-linux)") { Subject = host },
+            HostLockScript.Lost => new EtcdLockException(EtcdError.HostLockLost, host, lost) { Subject = host, Holder = holder },
+            HostLockScript.ChangedMeanwhile => new EtcdLockException(EtcdError.HostChangedMeanwhile, host) { Subject = host },
+            HostLockScript.Locked or HostLockScript.StepRuns => new EtcdLockException(EtcdError.HostStepRuns, host) { Subject = host },
+            HostLockScript.NoFlock
+                => new EtcdHostException(EtcdError.RemoteToolMissing, host, "flock (package util-linux)") { Subject = host },
             _ => null,
         };
     }
 
     public static EtcdLockException Locked(EtcdRunJournal holder) => new(
-        "HostLocked",
+        EtcdError.HostLocked,
         holder.HostName,
         Who(holder),
         Time(holder.LastHeartbeat),

@@ -26,7 +26,7 @@ internal static class KubeadmApiVersions
         string readable = string.Join(" or ", release.ApiVersions.Reverse());
         if (!All.Contains(api))
         {
-            throw new EtcdTopologyException("KubeadmApiVersionUnknown", api, string.Join(", ", All), readable, release);
+            throw new EtcdTopologyException(EtcdError.KubeadmApiVersionUnknown, api, string.Join(", ", All), readable, release);
         }
 
         if (!release.ApiVersions.Contains(api))
@@ -34,8 +34,8 @@ internal static class KubeadmApiVersions
             KubernetesRelease[] readers = [.. KubernetesReleases.All.Where(r => r.ApiVersions.Contains(api))];
             bool isOld = readers[^1].Minor < release.Minor;
             throw isOld
-                ? new EtcdTopologyException("KubeadmApiVersionTooOld", api, release, readers[^1], readable)
-                : new EtcdTopologyException("KubeadmApiVersionTooNew", api, release, readers[0], readable);
+                ? new EtcdTopologyException(EtcdError.KubeadmApiVersionTooOld, api, release, readers[^1], readable)
+                : new EtcdTopologyException(EtcdError.KubeadmApiVersionTooNew, api, release, readers[0], readable);
         }
     }
 
@@ -73,7 +73,7 @@ internal static class KubeadmApiVersions
         ];
         if (desired.FirstOrDefault(w => w.IsWanted) is { IsWanted: true } first)
         {
-            throw new EtcdTopologyException("KubeadmApiVersionCannotSay", api, first.What, WithLists, first.Instead);
+            throw new EtcdTopologyException(EtcdError.KubeadmApiVersionCannotSay, api, first.What, WithLists, first.Instead);
         }
     }
 }

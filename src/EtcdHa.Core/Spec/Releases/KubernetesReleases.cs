@@ -74,7 +74,7 @@ internal static class KubernetesReleases
     public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>
         All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor)
             ?? (imageTag is not null && version.Major == 1 && version.Minor > All[^1].Minor ? All[^1] with { Minor = version.Minor } : null)
-            ?? throw new EtcdTopologyException("KubernetesVersionUnknown", version, Known) { Subject = version.ToString() };
+            ?? throw new EtcdTopologyException(EtcdError.KubernetesVersionUnknown, version, Known) { Subject = version.ToString() };
 
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c> or <c>KubernetesVersionUnknown</c>.</exception>
     public static KubernetesRelease Of(EtcdTopology topology)

@@ -13,7 +13,7 @@ internal readonly partial record struct KubernetesVersion(int Major, int Minor, 
     public static KubernetesVersion Parse(string text) =>
         TryParse(text, out KubernetesVersion version)
             ? version
-            : throw new EtcdTopologyException("KubernetesVersionInvalid", text);
+            : throw new EtcdTopologyException(EtcdError.KubernetesVersionInvalid, text);
 
     /// <summary>Reads <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out KubernetesVersion version)

@@ -39,7 +39,8 @@ internal static class VersionGate
 
         if (Conflict(topology) is string reason)
         {
-            throw new EtcdTopologyException("ImageTagIncompatible", tag, topology.KubernetesVersion, reason, NearestPairs(topology));
+            throw new EtcdTopologyException(
+                EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
         // Another metrics port than kubeadm's is an extra argument too.
@@ -52,7 +53,7 @@ internal static class VersionGate
 
         if (TwoNames.Holds(etcd) && EtcdFlagConflicts.Find(Effective(topology)) is var (old, renamed))
         {
-            throw new EtcdTopologyException("ExtraArgNamedTwice", old, renamed, etcd);
+            throw new EtcdTopologyException(EtcdError.ExtraArgNamedTwice, old, renamed, etcd);
         }
 
         warnings.AddRange(EtcdAdvisories.Of(etcd));
@@ -102,7 +103,7 @@ internal static class VersionGate
                 .FirstOrDefault(r => span.Holds(EtcdImage.VersionOf(r.EtcdTag(r.CheckedPatch))!));
             string pair = nearest is null ? "none that kubeadm installs"
                 : $"Kubernetes {nearest.Newest} with image tag {nearest.EtcdTag(nearest.CheckedPatch)}";
-            throw new EtcdTopologyException("ExtraArgUnknownToEtcd", flag, etcd, span, pair);
+            throw new EtcdTopologyException(EtcdError.ExtraArgUnknownToEtcd, flag, etcd, span, pair);
         }
     }
 

@@ -112,12 +112,12 @@ internal static partial class ArgumentRules
     {
         if (!FlagName().IsMatch(argument.Name) || HasBadCharacter(argument.Value))
         {
-            throw new EtcdTopologyException("ExtraArgInvalid", argument.Name);
+            throw new EtcdTopologyException(EtcdError.ExtraArgInvalid, argument.Name);
         }
 
         if (Owned.TryGetValue(argument.Name, out string? instead))
         {
-            throw new EtcdTopologyException("ExtraArgOwned", argument.Name, instead);
+            throw new EtcdTopologyException(EtcdError.ExtraArgOwned, argument.Name, instead);
         }
     }
 
@@ -149,7 +149,8 @@ internal static partial class ArgumentRules
             && !argument.Value.Contains("/../", StringComparison.Ordinal);
         if (isPath && argument.Value.Length > 0 && !isMounted)
         {
-            throw new EtcdTopologyException("ExtraArgPathNotMounted", argument.Name, argument.Value, mounted, topology.DataDirectory);
+            throw new EtcdTopologyException(
+                EtcdError.ExtraArgPathNotMounted, argument.Name, argument.Value, mounted, topology.DataDirectory);
         }
     }
 
@@ -160,7 +161,7 @@ internal static partial class ArgumentRules
         {
             if (!VariableName().IsMatch(variable.Name ?? "") || HasBadCharacter(variable.Value) || !seen.Add(variable.Name!))
             {
-                throw new EtcdTopologyException("ExtraEnvInvalid", variable.Name);
+                throw new EtcdTopologyException(EtcdError.ExtraEnvInvalid, variable.Name);
             }
 
             CheckFieldPath(variable);
@@ -176,7 +177,7 @@ internal static partial class ArgumentRules
         {
             if (FlagOf(name) is { } flag && flags.Contains(flag))
             {
-                throw new EtcdTopologyException("ExtraEnvShadowed", name, flag);
+                throw new EtcdTopologyException(EtcdError.ExtraEnvShadowed, name, flag);
             }
         }
     }
@@ -197,7 +198,7 @@ internal static partial class ArgumentRules
             : $"'{path}' is not a field the kubelet looks up";
         if (reason is not null)
         {
-            throw new EtcdTopologyException("ExtraEnvFieldInvalid", variable.Name, reason);
+            throw new EtcdTopologyException(EtcdError.ExtraEnvFieldInvalid, variable.Name, reason);
         }
     }
 

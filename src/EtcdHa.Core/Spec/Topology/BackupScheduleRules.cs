@@ -19,7 +19,7 @@ internal static class BackupScheduleRules
     {
         if (schedule is not null && !IsValid(schedule))
         {
-            throw new EtcdTopologyException("BackupScheduleInvalid", GoDuration.Format(schedule.Interval), schedule.KeepLast);
+            throw new EtcdTopologyException(EtcdError.BackupScheduleInvalid, GoDuration.Format(schedule.Interval), schedule.KeepLast);
         }
     }
 }

@@ -15,7 +15,7 @@ internal static class ControlPlaneRules
     {
         if (topology.ControlPlaneHosts().Count == 0)
         {
-            throw new EtcdTopologyException("ControlPlaneNotListed", topology) { Subject = topology };
+            throw new EtcdTopologyException(EtcdError.ControlPlaneNotListed, topology) { Subject = topology };
         }
     }
 
@@ -38,7 +38,7 @@ internal static class ControlPlaneRules
         if (directory != current && others.Length > 0)
         {
             string names = string.Join(", ", others.AsEnumerable());
-            throw new EtcdTopologyException("ControlPlaneDirectoryDiffers", directory, names, current) { Subject = directory };
+            throw new EtcdTopologyException(EtcdError.ControlPlaneDirectoryDiffers, directory, names, current) { Subject = directory };
         }
     }
 
@@ -52,7 +52,7 @@ internal static class ControlPlaneRules
             MemberRules.CheckTimeout(host.ConnectTimeout, host.HostName);
             if (!seen.Add(Endpoint(host, topology)))
             {
-                throw new EtcdTopologyException("ControlPlaneHostDuplicate", host.HostName);
+                throw new EtcdTopologyException(EtcdError.ControlPlaneHostDuplicate, host.HostName);
             }
         }
     }

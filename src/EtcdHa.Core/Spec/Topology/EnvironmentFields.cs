@@ -24,20 +24,20 @@ internal static class EnvironmentFields
         string? refused = Source.Skip(1).FirstOrDefault(s => source.Find(s) is not null);
         if (refused is not null)
         {
-            throw map.Error(source.Find(refused)!, "EnvironmentSourceRefused", name, refused);
+            throw map.Error(source.Find(refused)!, EtcdError.EnvironmentSourceRefused, name, refused);
         }
 
         YamlMapReader reference = source.Map("fieldRef", "fieldRef of environment variable", FieldReference)
-            ?? throw map.Error(source.Node, "TopologyFileFieldMissing", "valueFrom of environment variable", "fieldRef");
+            ?? throw map.Error(source.Node, EtcdError.TopologyFileFieldMissing, "valueFrom of environment variable", "fieldRef");
         if (reference.Text("apiVersion") is string api and not ("v1" or ""))
         {
             throw map.Error(
-                reference.Find("apiVersion")!, "TopologyFileValueInvalid", "apiVersion of fieldRef", api, "v1, or leave it out");
+                reference.Find("apiVersion")!, EtcdError.TopologyFileValueInvalid, "apiVersion of fieldRef", api, "v1, or leave it out");
         }
 
         return reference.Text("fieldPath") is { Length: > 0 } path
             ? new(name, map.Text("value") ?? "") { FieldPath = path }
-            : throw map.Error(reference.Node, "TopologyFileFieldMissing", "fieldRef of environment variable", "fieldPath");
+            : throw map.Error(reference.Node, EtcdError.TopologyFileFieldMissing, "fieldRef of environment variable", "fieldPath");
     }
 
     public static EtcdEnvironmentVariable Read(YamlMapReader map) => Read(map, valueIsOptional: false);

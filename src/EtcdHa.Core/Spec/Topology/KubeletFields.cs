@@ -57,7 +57,7 @@ internal static partial class KubeletFields
         {
             if (value is not null && !pattern.IsMatch(value))
             {
-                throw new EtcdTopologyException("KubeletOptionInvalid", field, value, example) { Subject = value };
+                throw new EtcdTopologyException(EtcdError.KubeletOptionInvalid, field, value, example) { Subject = value };
             }
         }
     }
@@ -108,11 +108,11 @@ internal static partial class KubeletFields
     {
         try
         {
-            return JsonNode.Parse(settings ?? "{}") as JsonObject ?? throw new EtcdHostException("KubeletSettingInvalid", settings);
+            return JsonNode.Parse(settings ?? "{}") as JsonObject ?? throw new EtcdHostException(EtcdError.KubeletSettingInvalid, settings);
         }
         catch (JsonException e)
         {
-            throw new EtcdHostException(e, "KubeletSettingInvalid", settings);
+            throw new EtcdHostException(e, EtcdError.KubeletSettingInvalid, settings);
         }
     }
 
@@ -140,7 +140,7 @@ internal static partial class KubeletFields
             string path = parent + name;
             if (value is null || (parent.Length == 0 && !FieldName().IsMatch(name)))
             {
-                throw new EtcdHostException("KubeletSettingInvalid", path);
+                throw new EtcdHostException(EtcdError.KubeletSettingInvalid, path);
             }
 
             string? own = fields.Select(f => f.Key).Concat(parent.Length == 0 ? HealthFields : [])
@@ -156,7 +156,7 @@ internal static partial class KubeletFields
             }
             else
             {
-                throw new EtcdHostException("KubeletSettingReserved", path);
+                throw new EtcdHostException(EtcdError.KubeletSettingReserved, path);
             }
         }
     }
@@ -165,7 +165,7 @@ internal static partial class KubeletFields
     {
         foreach ((string name, JsonNode? inner) in value as JsonObject ?? [])
         {
-            RefuseNull(inner ?? throw new EtcdHostException("KubeletSettingInvalid", name));
+            RefuseNull(inner ?? throw new EtcdHostException(EtcdError.KubeletSettingInvalid, name));
         }
     }
 

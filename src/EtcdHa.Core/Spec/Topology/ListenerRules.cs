@@ -24,7 +24,8 @@ internal static class ListenerRules
             if (metrics is not null && MovesMetrics(member, topology))
             {
                 throw new EtcdTopologyException(
-                    "ExtraArgOwned", EtcdFlags.ListenMetricsUrls, $"The metrics port of {member} sets it already; give one of the two.");
+                    EtcdError.ExtraArgOwned, EtcdFlags.ListenMetricsUrls,
+                    $"The metrics port of {member} sets it already; give one of the two.");
             }
 
             CheckTogether(member, topology);
@@ -47,7 +48,7 @@ internal static class ListenerRules
             if (topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
             {
                 throw new EtcdTopologyException(
-                    "ExtraArgOwned",
+                    EtcdError.ExtraArgOwned,
                     listener.Flag,
                     $"{member} cannot listen on the address of {other}; New-EtcdMember -ExtraArg gives each member its own.");
             }
@@ -58,7 +59,7 @@ internal static class ListenerRules
                 string uses = taken.Use == listener.Use
                     ? $"{taken.Use} ({taken.Host} and {listener.Host})"
                     : $"{taken.Use} and {listener.Use}";
-                throw new EtcdTopologyException("PortDuplicate", member.Name, listener.Port, uses);
+                throw new EtcdTopologyException(EtcdError.PortDuplicate, member.Name, listener.Port, uses);
             }
 
             before.Add(listener);

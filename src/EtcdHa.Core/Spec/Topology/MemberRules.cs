@@ -35,12 +35,12 @@ internal static class MemberRules
 
     public static void CheckTogether(EtcdTopology topology)
     {
-        RefuseRepeat(topology.Members, m => m.Name, "MemberNameDuplicate");
+        RefuseRepeat(topology.Members, m => m.Name, EtcdError.MemberNameDuplicate);
 
         // Two members on one host would write the same manifest, certificates and data directory, whatever their ports.
-        RefuseRepeat(topology.Members, m => m.Address, "MemberAddressDuplicate");
-        RefuseRepeat([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, "MemberDnsNameDuplicate");
-        RefuseRepeat(topology.Members, m => SshEndpoint(m, topology), "MemberSshTargetDuplicate");
+        RefuseRepeat(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
+        RefuseRepeat([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, EtcdError.MemberDnsNameDuplicate);
+        RefuseRepeat(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
         foreach (EtcdMember member in topology.Members)
         {
             CheckDistinctPorts(member, topology);
@@ -52,7 +52,7 @@ internal static class MemberRules
         EtcdMember? other = topology.Members.FirstOrDefault(m => IpLiteral.IsIPv6(m.Address) != IpLiteral.IsIPv6(first.Address));
         if (other is not null)
         {
-            throw new EtcdTopologyException("MemberAddressFamilyMixed", first.Name, first.Address, other.Name, other.Address)
+            throw new EtcdTopologyException(EtcdError.MemberAddressFamilyMixed, first.Name, first.Address, other.Name, other.Address)
             {
                 Subject = other.Name,
             };
@@ -63,7 +63,7 @@ internal static class MemberRules
     {
         if (port is < 1 or > 65535)
         {
-            throw new EtcdTopologyException("PortInvalid", subject, what, port);
+            throw new EtcdTopologyException(EtcdError.PortInvalid, subject, what, port);
         }
     }
 
@@ -71,7 +71,7 @@ internal static class MemberRules
     {
         if (timeout <= TimeSpan.Zero)
         {
-            throw new EtcdTopologyException("TimeoutInvalid", subject, GoDuration.Format(timeout.Value));
+            throw new EtcdTopologyException(EtcdError.TimeoutInvalid, subject, GoDuration.Format(timeout.Value));
         }
     }
 
@@ -83,12 +83,12 @@ internal static class MemberRules
         {
             // kubeadm lower-cases a node name silently; then --name and initial-cluster of the page no longer match.
             string suggestion = isForeignAddress ? "infra0" : DnsNames.Suggest(name) ?? "infra0";
-            throw new EtcdTopologyException("MemberNameInvalid", name, suggestion);
+            throw new EtcdTopologyException(EtcdError.MemberNameInvalid, name, suggestion);
         }
 
         if (name is "localhost" or PkiFolder)
         {
-            throw new EtcdTopologyException("MemberNameReserved", name);
+            throw new EtcdTopologyException(EtcdError.MemberNameReserved, name);
         }
     }
 
@@ -97,7 +97,7 @@ internal static class MemberRules
         // Go's certificate check compares names as they are; an address belongs into Address, where etcd can listen on it.
         if (member.DnsName is string name && (!DnsNames.IsSubdomain(name) || IpLiteral.TryParse(name, out _) || name == "localhost"))
         {
-            throw new EtcdTopologyException("MemberDnsNameInvalid", member.Name, name);
+            throw new EtcdTopologyException(EtcdError.MemberDnsNameInvalid, member.Name, name);
         }
     }
 
@@ -106,28 +106,29 @@ internal static class MemberRules
         string text = member.Address ?? "";
         if (!IpLiteral.TryParse(text, out IPAddress address))
         {
-            throw text.Length == 0 ? new EtcdTopologyException("MemberAddressMissing", member.Name) : Refused("MemberAddressInvalid");
+            throw text.Length == 0 ? new EtcdTopologyException(EtcdError.MemberAddressMissing, member.Name)
+                : Refused(EtcdError.MemberAddressInvalid);
         }
 
         if (address.IsIPv4MappedToIPv6)
         {
             // Go prints it as IPv4, .NET as IPv6: URLs, SANs and member IDs would not agree.
-            throw new EtcdTopologyException("MemberAddressMapped", member.Name, text, address.MapToIPv4());
+            throw new EtcdTopologyException(EtcdError.MemberAddressMapped, member.Name, text, address.MapToIPv4());
         }
 
         if (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
         {
-            throw Refused("MemberAddressUnspecified");
+            throw Refused(EtcdError.MemberAddressUnspecified);
         }
 
         if (IPAddress.IsLoopback(address))
         {
-            throw Refused("MemberAddressLoopback");
+            throw Refused(EtcdError.MemberAddressLoopback);
         }
 
-        return IsGlobalUnicast(address) ? IpLiteral.Format(address) : throw Refused("MemberAddressNotGlobalUnicast");
+        return IsGlobalUnicast(address) ? IpLiteral.Format(address) : throw Refused(EtcdError.MemberAddressNotGlobalUnicast);
 
-        EtcdTopologyException Refused(string errorId) => new(errorId, member.Name, text);
+        EtcdTopologyException Refused(EtcdError errorId) => new(errorId, member.Name, text);
     }
 
     // Go's net.IP.IsGlobalUnicast, which kubeadm asks of advertiseAddress (K: apimachinery's VerifyAPIServerBindAddress).
@@ -155,7 +156,8 @@ internal static class MemberRules
         IGrouping<int, (string What, int Port)>? shared = ports.GroupBy(p => p.Port).FirstOrDefault(g => g.Count() > 1);
         if (shared is not null)
         {
-            throw new EtcdTopologyException("PortDuplicate", member.Name, shared.Key, string.Join(" and ", shared.Select(p => p.What)));
+            throw new EtcdTopologyException(
+                EtcdError.PortDuplicate, member.Name, shared.Key, string.Join(" and ", shared.Select(p => p.What)));
         }
     }
 
@@ -163,7 +165,7 @@ internal static class MemberRules
         IpLiteral.Canonical(member.SshTarget?.HostName.ToLowerInvariant() ?? member.Address),
         member.SshTarget?.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
 
-    private static void RefuseRepeat(IReadOnlyList<EtcdMember> members, Func<EtcdMember, string> key, string errorId)
+    private static void RefuseRepeat(IReadOnlyList<EtcdMember> members, Func<EtcdMember, string> key, EtcdError errorId)
     {
         EtcdMember[]? clash = members.GroupBy(key, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.ToArray();
         if (clash is not null)

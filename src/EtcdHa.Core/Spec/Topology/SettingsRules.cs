@@ -50,7 +50,7 @@ internal static partial class SettingsRules
         bool looksLikeIPv4 = IPv4Lookalike().IsMatch(san ?? "");
         return san is not null && !looksLikeIPv4 && (DnsNames.IsSubdomain(san) || DnsNames.IsWildcard(san))
             ? san
-            : throw new EtcdTopologyException("SanInvalid", san);
+            : throw new EtcdTopologyException(EtcdError.SanInvalid, san);
     }
 
     private static void CheckVersions(EtcdTopology topology, KubernetesRelease release, List<string> warnings)
@@ -75,12 +75,12 @@ internal static partial class SettingsRules
     {
         if (topology.ImageRepository is string repository && !Repository().IsMatch(repository))
         {
-            throw new EtcdTopologyException("ImageRepositoryInvalid", repository);
+            throw new EtcdTopologyException(EtcdError.ImageRepositoryInvalid, repository);
         }
 
         if (topology.ImageTag is string tag && !Tag().IsMatch(tag))
         {
-            throw new EtcdTopologyException("ImageTagInvalid", tag);
+            throw new EtcdTopologyException(EtcdError.ImageTagInvalid, tag);
         }
     }
 
@@ -98,7 +98,7 @@ internal static partial class SettingsRules
             (string What, string Path) outer = directories.FirstOrDefault(d => d.What != what && IsWithin(path, d.Path));
             if (outer.Path is not null)
             {
-                throw new EtcdTopologyException("PathsOverlap", what, path, outer.What, outer.Path) { Subject = path };
+                throw new EtcdTopologyException(EtcdError.PathsOverlap, what, path, outer.What, outer.Path) { Subject = path };
             }
         }
     }
@@ -108,7 +108,7 @@ internal static partial class SettingsRules
         if (topology.KeyAlgorithm == EtcdKeyAlgorithm.EcdsaP384 && !release.KnowsEcdsaP384)
         {
             throw new EtcdTopologyException(
-                "TopologyKeyAlgorithmUnsupported", topology.KeyAlgorithm.KubeadmName(), topology.KubernetesVersion)
+                EtcdError.TopologyKeyAlgorithmUnsupported, topology.KeyAlgorithm.KubeadmName(), topology.KubernetesVersion)
             {
                 Subject = topology.KeyAlgorithm,
             };
@@ -119,7 +119,7 @@ internal static partial class SettingsRules
         if (topology.CertificateValidity > topology.CaCertificateValidity)
         {
             throw new EtcdTopologyException(
-                "ValidityInvalid",
+                EtcdError.ValidityInvalid,
                 "leaf certificates",
                 GoDuration.Format(topology.CertificateValidity),
                 $"longer than the CA's {GoDuration.Format(topology.CaCertificateValidity)}")
@@ -145,7 +145,7 @@ internal static partial class SettingsRules
             : null;
         if (reason is not null)
         {
-            throw new EtcdTopologyException("HealthCheckTimeoutInvalid", GoDuration.Format(timeout), reason) { Subject = timeout };
+            throw new EtcdTopologyException(EtcdError.HealthCheckTimeoutInvalid, GoDuration.Format(timeout), reason) { Subject = timeout };
         }
     }
 
@@ -157,7 +157,7 @@ internal static partial class SettingsRules
             : null;
         if (reason is not null)
         {
-            throw new EtcdTopologyException("ValidityInvalid", what, GoDuration.Format(validity), reason) { Subject = validity };
+            throw new EtcdTopologyException(EtcdError.ValidityInvalid, what, GoDuration.Format(validity), reason) { Subject = validity };
         }
     }
 
@@ -167,13 +167,13 @@ internal static partial class SettingsRules
         // kubeadm: "path is not absolute".
         if (path is null || !path.StartsWith('/'))
         {
-            throw new EtcdTopologyException("PathNotAbsolute", what, path) { Subject = path };
+            throw new EtcdTopologyException(EtcdError.PathNotAbsolute, what, path) { Subject = path };
         }
 
         string trimmed = path.TrimEnd('/');
         bool hasOddSegment = trimmed.Split('/').Skip(1).Any(s => s is "" or "." or "..");
         return trimmed.Length == 0 || hasOddSegment || trimmed.Any(char.IsControl)
-            ? throw new EtcdTopologyException("PathInvalid", what, path) { Subject = path }
+            ? throw new EtcdTopologyException(EtcdError.PathInvalid, what, path) { Subject = path }
             : trimmed;
     }
 

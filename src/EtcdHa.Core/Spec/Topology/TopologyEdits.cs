@@ -34,7 +34,8 @@ internal static class TopologyEdits
         {
             if (member.ExtraValue(topology, "cipher-suites") is { } suites && !suites.Contains(key, StringComparison.OrdinalIgnoreCase))
             {
-                throw new EtcdTopologyException("CipherSuitesWithoutKey", member, suites, algorithm.KubeadmName()) { Subject = member };
+                throw new EtcdTopologyException(
+                    EtcdError.CipherSuitesWithoutKey, member, suites, algorithm.KubeadmName()) { Subject = member };
             }
         }
 

@@ -11,7 +11,7 @@ internal static class TopologyFileReader
         var map = new YamlMapReader(fileName, "the topology", root, TopologyFileFields.Topology);
         if (map.Text("apiVersion") != TopologyFile.ApiVersion || map.Text("kind") != TopologyFile.Kind)
         {
-            throw map.Error(map.Node, "TopologyFileKind", TopologyFile.ApiVersion, TopologyFile.Kind);
+            throw map.Error(map.Node, EtcdError.TopologyFileKind, TopologyFile.ApiVersion, TopologyFile.Kind);
         }
 
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = map.RequiredText("kubernetesVersion") };
@@ -122,7 +122,8 @@ internal static class TopologyFileReader
             }
             catch (EtcdTopologyException e)
             {
-                throw parent.Error(e, node, "TopologyFileValueInvalid", what, text, "[user@]host[:port], or a mapping with the field host");
+                throw parent.Error(
+                    e, node, EtcdError.TopologyFileValueInvalid, what, text, "[user@]host[:port], or a mapping with the field host");
             }
         }
 

@@ -21,12 +21,12 @@ internal static partial class TopologyRules
     {
         if (topology.Members.Count == 0)
         {
-            throw new EtcdTopologyException("TopologyHasNoMembers");
+            throw new EtcdTopologyException(EtcdError.TopologyHasNoMembers);
         }
 
         if (topology.Name is { } name && (name.Trim() != name || name.Length == 0 || name.Any(char.IsControl)))
         {
-            throw new EtcdTopologyException("TopologyNameInvalid", name);
+            throw new EtcdTopologyException(EtcdError.TopologyNameInvalid, name);
         }
 
         EtcdTopology canonical = SettingsRules.Canonical(topology with
@@ -58,7 +58,7 @@ internal static partial class TopologyRules
     {
         if (topology.CaKeyHost is { } host and not EtcdTopology.NoCaKeyHost && !topology.Members.Any(m => m.Name == host))
         {
-            throw new EtcdTopologyException("CaKeyHostUnknown", host, string.Join(", ", topology.Members)) { Subject = host };
+            throw new EtcdTopologyException(EtcdError.CaKeyHostUnknown, host, string.Join(", ", topology.Members)) { Subject = host };
         }
     }
 
@@ -76,12 +76,12 @@ internal static partial class TopologyRules
         }
         else if (!Token().IsMatch(topology.InitialClusterToken) || topology.InitialClusterToken == TopologyFile.NoToken)
         {
-            throw new EtcdTopologyException("InitialClusterTokenInvalid", topology.InitialClusterToken);
+            throw new EtcdTopologyException(EtcdError.InitialClusterTokenInvalid, topology.InitialClusterToken);
         }
 
         if (topology.ClusterId is { } id && !EtcdIds.IsHex(id))
         {
-            throw new EtcdTopologyException("ClusterIdInvalid", id);
+            throw new EtcdTopologyException(EtcdError.ClusterIdInvalid, id);
         }
     }
 

@@ -28,12 +28,12 @@ internal sealed class YamlMapReader
             if (!known.Contains(key.Value))
             {
                 string hint = FieldNames.Nearest(key.Value, known) is string nearest ? $" Did you mean '{nearest}'?" : "";
-                throw Error(key, "TopologyFileFieldUnknown", key.Value, what, hint, string.Join(", ", known));
+                throw Error(key, EtcdError.TopologyFileFieldUnknown, key.Value, what, hint, string.Join(", ", known));
             }
 
             if (!_fields.TryAdd(key.Value, value))
             {
-                throw Error(key, "TopologyFileFieldDuplicate", key.Value, what);
+                throw Error(key, EtcdError.TopologyFileFieldDuplicate, key.Value, what);
             }
         }
     }
@@ -50,17 +50,17 @@ internal sealed class YamlMapReader
         }
         catch (YamlTreeException e)
         {
-            throw ErrorAt(fileName, e.Line, e.Column, e, "TopologyFileSyntax", e.Message);
+            throw ErrorAt(fileName, e.Line, e.Column, e, EtcdError.TopologyFileSyntax, e.Message);
         }
     }
 
     public YamlTree? Find(string name) => _fields.GetValueOrDefault(name) is YamlTree node && !(_goYaml && IsNull(node)) ? node : null;
 
-    public string RequiredText(string name) => Text(name) ?? throw Error(Node, "TopologyFileFieldMissing", _what, name);
+    public string RequiredText(string name) => Text(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name);
 
     /// <summary>A text, or a number or Boolean as it is written.</summary>
     public string RequiredLiteral(string name)
-        => Literal(Find(name) ?? throw Error(Node, "TopologyFileFieldMissing", _what, name), FieldName(name));
+        => Literal(Find(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name), FieldName(name));
 
     /// <inheritdoc cref="RequiredLiteral"/>
     public string Literal(YamlTree node, string what)
@@ -145,10 +145,11 @@ internal sealed class YamlMapReader
         (Items(name) ?? []).Select(node => Map(node, what, known));
 
     /// <summary>An error at a node; its place is the first argument of the text.</summary>
-    public EtcdTopologyException Error(YamlTree node, string errorId, params object?[] arguments) => Error(null, node, errorId, arguments);
+    public EtcdTopologyException Error(YamlTree node, EtcdError errorId, params object?[] arguments)
+        => Error(null, node, errorId, arguments);
 
     /// <summary>An error at a node with its cause.</summary>
-    public EtcdTopologyException Error(Exception? cause, YamlTree node, string errorId, params object?[] arguments)
+    public EtcdTopologyException Error(Exception? cause, YamlTree node, EtcdError errorId, params object?[] arguments)
         => ErrorAt(_fileName, node.Line, node.Column, cause, errorId, arguments);
 
     private JsonNode? JsonOf(YamlTree node)
@@ -170,11 +171,11 @@ internal sealed class YamlMapReader
     }
 
     private EtcdTopologyException Invalid(string name, string value, string desired)
-        => Error(Find(name)!, "TopologyFileValueInvalid", FieldName(name), value, desired);
+        => Error(Find(name)!, EtcdError.TopologyFileValueInvalid, FieldName(name), value, desired);
 
     // Editors and terminals make file(line,column) clickable.
     private static EtcdTopologyException ErrorAt(
-        string fileName, int line, int column, Exception? cause, string errorId, params object?[] arguments)
+        string fileName, int line, int column, Exception? cause, EtcdError errorId, params object?[] arguments)
         => new(cause, errorId, [string.Create(CultureInfo.InvariantCulture, $"{fileName}({line},{column})"), .. arguments])
         {
             Line = line,
@@ -202,6 +203,6 @@ internal sealed class YamlMapReader
             YamlScalar quoted => $"the text '{quoted.Value}'",
             _ => "something else",
         };
-        return Error(node, "TopologyFileTypeWrong", what, desired, found);
+        return Error(node, EtcdError.TopologyFileTypeWrong, what, desired, found);
     }
 }

@@ -35,6 +35,6 @@ internal sealed record DropPolicy(IReadOnlyList<TimeSpan> Pauses)
     }
 
     // A host that cannot be reached at first is told so at once; one that could be a moment ago is waited for.
-    private static bool IsDrop(EtcdSshException error, int number) => error.ErrorId is "SshConnectionLost" or "SshConnectFailed"
-        || (number > 1 && error.ErrorId is "SshHostUnreachable" or "SshConnectTimeout");
+    private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
+        || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

@@ -37,5 +37,5 @@ internal record RemoteAnswer(string Host, string Text)
 
     /// <summary>The error of an answer that is not of the expected form.</summary>
     public EtcdHostException Unreadable()
-        => new("HostAnswerUnreadable", Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
+        => new(EtcdError.HostAnswerUnreadable, Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
 }

@@ -22,7 +22,7 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     /// <exception cref="EtcdHostException"><c>RemoteCommandFailed</c>, with the last lines of standard error.</exception>
     public RemoteOutput ThrowIfFailed() => ExitCode == 0
         ? this
-        : throw new EtcdHostException("RemoteCommandFailed", Host, Step, ExitCode, LastWords) { Subject = Host };
+        : throw new EtcdHostException(EtcdError.RemoteCommandFailed, Host, Step, ExitCode, LastWords) { Subject = Host };
 
     /// <summary>Refuses the output of a script that writes files and did not do everything.</summary>
     /// <exception cref="EtcdHostException">
@@ -32,14 +32,14 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     {
         // Programs speak English: LC_ALL is C.
         bool Said(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
-        string? id = ExitCode == 0 ? null
-            : ExitCode == OtherFileSystem ? "HostFileSystemsDiffer"
-            : Said("No space left on device") || Said("Disk quota exceeded") ? "HostDiskFull"
-            : Said("Read-only file system") ? "HostReadOnly"
+        EtcdError? id = ExitCode == 0 ? null
+            : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemsDiffer
+            : Said("No space left on device") || Said("Disk quota exceeded") ? EtcdError.HostDiskFull
+            : Said("Read-only file system") ? EtcdError.HostReadOnly
             : null;
         if (id is not null)
         {
-            throw new EtcdHostException(id, Host, LastWords) { Subject = Host };
+            throw new EtcdHostException(id.Value, Host, LastWords) { Subject = Host };
         }
 
         ThrowIfFailed();

@@ -63,7 +63,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         {
             await stop.Value;
             cancellationToken.ThrowIfCancellationRequested();
-            throw new EtcdTimeoutException(e, "RemoteCommandTimeout", host, script.Step, script.Timeout.TotalSeconds) { Subject = host };
+            throw new EtcdTimeoutException(
+                e, EtcdError.RemoteCommandTimeout, host, script.Step, script.Timeout.TotalSeconds) { Subject = host };
         }
         catch (EtcdSshException)
         {
@@ -145,7 +146,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         {
             throw result.IsCut
                 ? ConnectionLost()
-                : new EtcdHostException("RemoteScriptKilled", host, script.Step, Ending(result)) { Subject = host };
+                : new EtcdHostException(EtcdError.RemoteScriptKilled, host, script.Step, Ending(result)) { Subject = host };
         }
 
         RemoteShellProtocol.Decode(result.ErrorOutput.Span, marker, out ReadOnlySpan<byte> errorOutput);
@@ -167,7 +168,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
         if (result.ExitStatus == RemoteShellProtocol.NotRoot && script.AsRoot && _sudo.Mode == EtcdSudoMode.None)
         {
-            return new EtcdSudoException("SudoNotUsed", host) { Subject = host };
+            return new EtcdSudoException(EtcdError.SudoNotUsed, host) { Subject = host };
         }
 
         string said = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
@@ -175,11 +176,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             : said.Contains(RemoteShellProtocol.UnfitProc, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
             : said.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
-        return missing is not null ? new EtcdHostException("RemoteToolMissing", host, missing) { Subject = host }
-            : new EtcdHostException("RemoteShellUnavailable", host, script.Step, Ending(result), said) { Subject = host };
+        return missing is not null ? new EtcdHostException(EtcdError.RemoteToolMissing, host, missing) { Subject = host }
+            : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), said) { Subject = host };
     }
 
     private static string Ending(SshExecResult result) => result.ExitSignal ?? "exit status " + result.ExitStatus;
 
-    private EtcdSshException ConnectionLost() => new("SshConnectionLost", host) { Subject = host };
+    private EtcdSshException ConnectionLost() => new(EtcdError.SshConnectionLost, host) { Subject = host };
 }

@@ -42,7 +42,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
             ReadOnlySpan<byte> text = line.AsSpan(..^1);
             if (text.IsEmpty || line.Length > MaximumBytes || text.IndexOfAny("\n\r\0"u8) >= 0)
             {
-                throw new EtcdSudoException("SudoPasswordInvalid", host) { Subject = host };
+                throw new EtcdSudoException(EtcdError.SudoPasswordInvalid, host) { Subject = host };
             }
         }
         finally
@@ -58,7 +58,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     {
         if (password is null)
         {
-            throw new EtcdSudoException("SudoPasswordMissing", host) { Subject = host };
+            throw new EtcdSudoException(EtcdError.SudoPasswordMissing, host) { Subject = host };
         }
 
         char[] text = new char[password.Length + 1];

@@ -7,26 +7,26 @@ internal static class SudoRefusal
 {
     // In order: a line about a terminal comes together with one about a password, and then the terminal is what is missing; a locked
     // account says so before it refuses the password.
-    private static readonly (string Said, string Id)[] Refusals =
+    private static readonly (string Said, EtcdError? Id)[] Refusals =
     [
-        ("account is locked", "SudoAccountRefused"),
-        ("Account expired or PAM config lacks", "SudoAccountRefused"),
-        ("Account or password is expired", "SudoAccountRefused"),
-        ("account validation failure", "SudoAccountRefused"),
-        ("Password expired, contact", "SudoAccountRefused"),
-        ("unable to change expired password", "SudoAccountRefused"),
-        ("try again", "SudoPasswordWrong"),
-        ("incorrect password attempt", "SudoPasswordWrong"),
-        ("incorrect authentication attempt", "SudoPasswordWrong"),
-        ("you must have a tty", "SudoTerminalRequired"),
-        ("a terminal is required", "SudoTerminalRequired"),
-        ("no tty present", "SudoTerminalRequired"),
-        ("a password is required", "SudoPasswordRequired"),
-        ("interactive authentication is required", "SudoPasswordRequired"),
-        ("not in the sudoers file", "SudoNotAllowed"),
-        ("may not run sudo", "SudoNotAllowed"),
-        ("is not allowed to", "SudoNotAllowed"),
-        ("I'm afraid I can't do that", "SudoNotAllowed"),
+        ("account is locked", EtcdError.SudoAccountRefused),
+        ("Account expired or PAM config lacks", EtcdError.SudoAccountRefused),
+        ("Account or password is expired", EtcdError.SudoAccountRefused),
+        ("account validation failure", EtcdError.SudoAccountRefused),
+        ("Password expired, contact", EtcdError.SudoAccountRefused),
+        ("unable to change expired password", EtcdError.SudoAccountRefused),
+        ("try again", EtcdError.SudoPasswordWrong),
+        ("incorrect password attempt", EtcdError.SudoPasswordWrong),
+        ("incorrect authentication attempt", EtcdError.SudoPasswordWrong),
+        ("you must have a tty", EtcdError.SudoTerminalRequired),
+        ("a terminal is required", EtcdError.SudoTerminalRequired),
+        ("no tty present", EtcdError.SudoTerminalRequired),
+        ("a password is required", EtcdError.SudoPasswordRequired),
+        ("interactive authentication is required", EtcdError.SudoPasswordRequired),
+        ("not in the sudoers file", EtcdError.SudoNotAllowed),
+        ("may not run sudo", EtcdError.SudoNotAllowed),
+        ("is not allowed to", EtcdError.SudoNotAllowed),
+        ("I'm afraid I can't do that", EtcdError.SudoNotAllowed),
     ];
 
     /// <returns>The error; null when sudo has no part in it.</returns>
@@ -40,14 +40,14 @@ internal static class SudoRefusal
         [
             .. all.Where(l => l.Contains("sudo", StringComparison.Ordinal) || l.StartsWith("Sorry, user", StringComparison.Ordinal)),
         ];
-        string? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Said, StringComparison.Ordinal)).Id
-            ?? (askedTwice ? "SudoPasswordWrong" : null);
-        return id is not null ? new EtcdSudoException(id, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
-            : lines.Any(IsMissing) ? new EtcdSudoException("SudoMissing", host) { Subject = host }
+        EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Said, StringComparison.Ordinal)).Id
+            ?? (askedTwice ? EtcdError.SudoPasswordWrong : null);
+        return id is { } known ? new EtcdSudoException(known, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
+            : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoMissing, host) { Subject = host }
             : lines.Any(
                 line => line.StartsWith("sudo: ", StringComparison.Ordinal)
                     && !line.Contains("unable to resolve host", StringComparison.Ordinal))
-                ? new EtcdSudoException("SudoFailed", host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
+                ? new EtcdSudoException(EtcdError.SudoFailed, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
                 : null;
     }
 

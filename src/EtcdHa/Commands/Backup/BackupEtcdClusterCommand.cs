@@ -78,7 +78,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
             if (problem is not null)
             {
                 cluster.Pipeline.WriteError(
-                    ErrorRecords.From(new EtcdStagingException("BackupNotCopied", backup.Path, problem), backup));
+                    ErrorRecords.From(new EtcdStagingException(EtcdError.BackupNotCopied, backup.Path, problem), backup));
             }
         }
 

@@ -60,7 +60,7 @@ public sealed class RemoveEtcdSnapshotCommand : AsyncCmdlet
     {
         if (KeepLast + KeepHourly + KeepDaily + KeepWeekly == 0)
         {
-            throw new EtcdStagingException("RetentionMissing", Path);
+            throw new EtcdStagingException(EtcdError.RetentionMissing, Path);
         }
     });
 

@@ -113,12 +113,12 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         {
             if (Boot && Live is null)
             {
-                throw new EtcdTopologyException("BootWithoutLive");
+                throw new EtcdTopologyException(EtcdError.BootWithoutLive);
             }
 
             if (Live is not null && Member is not null && !Live.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
             {
-                throw new EtcdTopologyException("MemberNotFound", Member, string.Join(", ", Live.Members));
+                throw new EtcdTopologyException(EtcdError.MemberNotFound, Member, string.Join(", ", Live.Members));
             }
 
             _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Live));

@@ -194,7 +194,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         using StagingLock held = StagingLock.Take(cluster.StagingPath);
         if (new StagedRotation(new(cluster.StagingPath), Undo).Begun != begun)
         {
-            throw new EtcdClusterException("AuthorityPassRefused", passes[0], "another run went on with it meanwhile");
+            throw new EtcdClusterException(EtcdError.AuthorityPassRefused, passes[0], "another run went on with it meanwhile");
         }
 
         await quorumGuard.LockAsync(topology.Members, cancellationToken);

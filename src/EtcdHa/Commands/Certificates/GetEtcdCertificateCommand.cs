@@ -102,7 +102,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 }
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {
-                    throw new EtcdTimeoutException(e, "RemoteCommandTimeout", place.Name, "tell its certificates", TimeoutSec)
+                    throw new EtcdTimeoutException(e, EtcdError.RemoteCommandTimeout, place.Name, "tell its certificates", TimeoutSec)
                     {
                         Subject = place.Name,
                     };

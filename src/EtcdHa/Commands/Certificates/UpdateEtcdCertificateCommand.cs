@@ -219,7 +219,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
         {
             topology = cluster.Members.Count == topology.Members.Count && Name is null && Within is null
                 ? topology.WithKeyAlgorithm(algorithm)
-                : throw new EtcdTopologyException("KeyAlgorithmOfAll", algorithm.KubeadmName()) { Subject = algorithm };
+                : throw new EtcdTopologyException(EtcdError.KeyAlgorithmOfAll, algorithm.KubeadmName()) { Subject = algorithm };
         }
 
         return AddSan.Length == 0 ? topology : topology.WithSans(cluster.Members, AddSan);

@@ -106,7 +106,8 @@ internal sealed class ClusterWork(
     {
         if (members.Count < topology.Members.Count)
         {
-            throw new EtcdTopologyException("ClusterNotWhole", string.Join(", ", members), topology, command) { Subject = topology };
+            throw new EtcdTopologyException(
+                EtcdError.ClusterNotWhole, string.Join(", ", members), topology, command) { Subject = topology };
         }
     }
 
@@ -129,7 +130,7 @@ internal sealed class ClusterWork(
         string text = PlanText.Of(plan);
         bool may = !asks || await pipeline.ShouldProcessAsync(text, text + " Run it?", "Run the plan");
         return may && !plan.KeepsQuorum && !mayLoseQuorum
-            ? throw new EtcdPlanException("EtcdPlanBreaksQuorum", plan.Summary) { Subject = plan }
+            ? throw new EtcdPlanException(EtcdError.EtcdPlanBreaksQuorum, plan.Summary) { Subject = plan }
             : may;
     }
 
@@ -231,7 +232,7 @@ internal sealed class ClusterWork(
         if (saved.Findings is [{ } damage, ..])
         {
             File.Delete(path);
-            throw new EtcdClusterException("EtcdSnapshotDamaged", source, damage);
+            throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
         }
 
         pipeline.WriteVerbose($"{source}'s data is saved as {path}.");
@@ -253,7 +254,7 @@ internal sealed class ClusterWork(
         }
         catch (EtcdHaException e)
         {
-            throw new EtcdClusterException(e, "EtcdNotSaved", subject, e.Message) { Subject = subject };
+            throw new EtcdClusterException(e, EtcdError.EtcdNotSaved, subject, e.Message) { Subject = subject };
         }
     }
 
@@ -272,7 +273,7 @@ internal sealed class ClusterWork(
                 return disrupt(member, token);
             },
             Events.HostFailed,
-            (member, failed) => Events.HostFailed(member, new EtcdClusterException("MemberNotDisturbed", member, failed.Name)),
+            (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
             cancellationToken);
 
     /// <summary>Looks at the running cluster, and at the hosts of some members.</summary>

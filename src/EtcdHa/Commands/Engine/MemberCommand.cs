@@ -153,7 +153,7 @@ public abstract class MemberCommand : AsyncCmdlet
         }
         else if (Staging == StagingUse.Needed && sharing is [{ } other, ..])
         {
-            throw new EtcdStagingException("StagingFolderShared", staging, other.Resolved, resolved);
+            throw new EtcdStagingException(EtcdError.StagingFolderShared, staging, other.Resolved, resolved);
         }
 
         _known.Add(new KnownTopology(topology, staging, resolved));
@@ -171,7 +171,7 @@ public abstract class MemberCommand : AsyncCmdlet
         string? missing = patterns.FirstOrDefault(p => !topology.Members.Any(m => p.Pattern.IsMatch(m.Name))).Text;
         return missing is null
             ? topology.Members.Where(m => patterns.Any(p => p.Pattern.IsMatch(m.Name)))
-            : throw new EtcdTopologyException("MemberNotFound", missing, string.Join(", ", topology.Members));
+            : throw new EtcdTopologyException(EtcdError.MemberNotFound, missing, string.Join(", ", topology.Members));
     }
 
     private sealed record KnownTopology(EtcdTopology Given, string Staging, EtcdTopology Resolved);

@@ -50,7 +50,8 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
             else if (found.State is not (EtcdMemberState.Serving or EtcdMemberState.Learning))
             {
                 cluster.Events.HostFailed(
-                    member, new EtcdClusterException("EtcdMemberNotStartable", member, found.Reason, found.Remedy) { Subject = member });
+                    member,
+                    new EtcdClusterException(EtcdError.EtcdMemberNotStartable, member, found.Reason, found.Remedy) { Subject = member });
             }
         }
 

@@ -39,7 +39,7 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
     {
         if (Member is null)
         {
-            throw new EtcdTopologyException("MemberNotNamed", topology);
+            throw new EtcdTopologyException(EtcdError.MemberNotNamed, topology);
         }
     }
 

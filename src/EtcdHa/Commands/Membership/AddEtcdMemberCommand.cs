@@ -84,12 +84,12 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
         bool isThere = topology.Members.Any(m => m.Name == added.Name);
         if (isThere && Find(now, added) is { IsLearner: false } found)
         {
-            throw new EtcdClusterException("EtcdMemberExists", added.Name, topology) { Subject = found };
+            throw new EtcdClusterException(EtcdError.EtcdMemberExists, added.Name, topology) { Subject = found };
         }
 
         if (now.Members.FirstOrDefault(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { Major: 3, Minor: < 4 }) is { } old)
         {
-            throw new EtcdClusterException("EtcdLearnersUnknown", old.Name, old.Health!.Version) { Subject = old };
+            throw new EtcdClusterException(EtcdError.EtcdLearnersUnknown, old.Name, old.Health!.Version) { Subject = old };
         }
 
         return Validated(cluster, topology with

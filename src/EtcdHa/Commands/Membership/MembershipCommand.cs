@@ -28,7 +28,7 @@ public abstract class MembershipCommand : PlanCommand
 
     /// <exception cref="EtcdTopologyException"><c>MembersOneAtATime</c>.</exception>
     private protected static EtcdMember OneOf(ClusterWork cluster) => cluster.Members is [{ } one] ? one
-        : throw new EtcdTopologyException("MembersOneAtATime", string.Join(", ", cluster.Members)) { Subject = cluster.Topology };
+        : throw new EtcdTopologyException(EtcdError.MembersOneAtATime, string.Join(", ", cluster.Members)) { Subject = cluster.Topology };
 
     /// <summary>The running cluster's member at the address that the topology has for one: a name alone may be another's by now.</summary>
     private protected static EtcdQuorumMember? Find(EtcdQuorum now, EtcdMember member)
@@ -62,7 +62,8 @@ public abstract class MembershipCommand : PlanCommand
         await using EtcdClusterClient health = cluster.Client();
         EtcdQuorum found = (await cluster.ObserveAsync(health, [], cancellationToken)).Quorum;
         return found.IsListKnown ? found
-            : throw new EtcdClusterException("EtcdMembersUnknown", cluster.Topology, string.Join("; ", found.Problems)) { Subject = found };
+            : throw new EtcdClusterException(
+                EtcdError.EtcdMembersUnknown, cluster.Topology, string.Join("; ", found.Problems)) { Subject = found };
     }
 
     /// <summary>Checks the topology as it is to be; what is allowed and may surprise is told.</summary>
@@ -98,7 +99,7 @@ public abstract class MembershipCommand : PlanCommand
             : throw MembersDiffer(cluster, now, $"{member} is no voting member");
 
     private protected static EtcdClusterException MembersDiffer(ClusterWork cluster, EtcdQuorum now, string difference)
-        => new("EtcdMembersDiffer", cluster.Topology, difference, RefreshCommand.For(cluster.Topology, cluster.StagingPath))
+        => new(EtcdError.EtcdMembersDiffer, cluster.Topology, difference, RefreshCommand.For(cluster.Topology, cluster.StagingPath))
         {
             Subject = now,
         };
@@ -167,7 +168,7 @@ public abstract class MembershipCommand : PlanCommand
         if (!hasLeft && changed is not { Service: EtcdMemberService.Serving })
         {
             string why = changed?.Reason ?? "the cluster does not tell of it";
-            throw new EtcdTimeoutException("EtcdNotBack", member.Name, HealthTimeoutSec, why) { Subject = member };
+            throw new EtcdTimeoutException(EtcdError.EtcdNotBack, member.Name, HealthTimeoutSec, why) { Subject = member };
         }
 
         cluster.Pipeline.WriteObject(new EtcdMembershipChange

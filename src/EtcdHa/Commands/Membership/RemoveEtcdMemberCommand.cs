@@ -72,13 +72,13 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
         };
         if (desired.Members.Count == 0)
         {
-            throw new EtcdClusterException("EtcdMemberIsLast", member.Name) { Subject = member };
+            throw new EtcdClusterException(EtcdError.EtcdMemberIsLast, member.Name) { Subject = member };
         }
 
         string stagedKey = new StagingFolder(cluster.StagingPath).CaKeyPath;
         if (hasCaKey && !File.Exists(stagedKey))
         {
-            throw new EtcdCertificateException("CaKeyOnlyOnMember", member.Name, stagedKey) { Subject = member };
+            throw new EtcdCertificateException(EtcdError.CaKeyOnlyOnMember, member.Name, stagedKey) { Subject = member };
         }
 
         string? id = Find(now, member)?.Id;
@@ -116,13 +116,13 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
     {
         EtcdQuorum now = await ListAsync(cluster, cancellationToken);
         EtcdQuorumMember other = now.Members.FirstOrDefault(m => m.Id == id)
-            ?? throw new EtcdClusterException("EtcdMemberIdUnknown", id) { Subject = now };
+            ?? throw new EtcdClusterException(EtcdError.EtcdMemberIdUnknown, id) { Subject = now };
 
         // After a move an old topology has its address no more. Of two that are one member's the first is it.
         if (other.Member is { } own && now.Members.First(m => m.Member?.Name == own.Name) == other
             && (ClusterView.Works(other) || Find(now, own) == other))
         {
-            throw new EtcdClusterException("EtcdMemberIdInTopology", id, own) { Subject = own };
+            throw new EtcdClusterException(EtcdError.EtcdMemberIdInTopology, id, own) { Subject = own };
         }
 
         int voters = now.Voters - (other.IsLearner ? 0 : 1);

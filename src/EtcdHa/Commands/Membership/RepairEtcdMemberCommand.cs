@@ -82,7 +82,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         bool hasOtherData = old is { Service: EtcdMemberService.Serving } && await HasOtherDataAsync(cluster, member, cancellationToken);
         if (old is { Service: EtcdMemberService.Serving } && !hasOtherData)
         {
-            throw new EtcdClusterException("EtcdMemberServes", member.Name) { Subject = old };
+            throw new EtcdClusterException(EtcdError.EtcdMemberServes, member.Name) { Subject = old };
         }
 
         EtcdQuorumMember? found = old ?? there;
@@ -146,7 +146,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
             if (await membership.ClearHostAsync(isForGood: false, cancellationToken) is null)
             {
-                work.Events.HostFailed(member, new EtcdClusterException("EtcdMemberNotCleared", member.Name) { Subject = member });
+                work.Events.HostFailed(member, new EtcdClusterException(EtcdError.EtcdMemberNotCleared, member.Name) { Subject = member });
                 return false;
             }
 

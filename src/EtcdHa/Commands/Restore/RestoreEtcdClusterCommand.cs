@@ -97,7 +97,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         EtcdTopology topology = cluster.Topology;
         if (ClusterName != topology.ToString())
         {
-            throw new EtcdClusterException("ClusterNameWrong", ClusterName, topology) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.ClusterNameWrong, ClusterName, topology) { Subject = topology };
         }
 
         // API servers trust the CA that is there: another, made now, would leave them out.
@@ -149,7 +149,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
 
             cluster.Pipeline.WriteObject(restored);
         }
-        catch (EtcdClusterException e) when (e.ErrorId == "RestoreAlreadyFinished")
+        catch (EtcdClusterException e) when (e.Id == EtcdError.RestoreAlreadyFinished)
         {
             Report(cluster, apiServers);
             throw;
@@ -170,7 +170,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
     private RestoreSource OfSurvivor(EtcdTopology topology)
     {
         EtcdMember member = topology.Members.FirstOrDefault(m => m.Name == FromMember)
-            ?? throw new EtcdTopologyException("MemberNotFound", FromMember, string.Join(", ", topology.Members));
+            ?? throw new EtcdTopologyException(EtcdError.MemberNotFound, FromMember, string.Join(", ", topology.Members));
         return new(member.Name) { Survivor = member };
     }
 }

@@ -116,7 +116,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
             string text = cell is null ? "" : LanguagePrimitives.ConvertTo<string>(cell).Trim();
             if (text.Length > 0 && GetType().GetProperty(parameter.Name) is { } property && property.GetValue(this) is null)
             {
-                throw new EtcdTopologyException("MemberColumnInvalid", Name, parameter.Name, text);
+                throw new EtcdTopologyException(EtcdError.MemberColumnInvalid, Name, parameter.Name, text);
             }
         }
     }

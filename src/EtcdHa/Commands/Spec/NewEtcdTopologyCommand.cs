@@ -254,7 +254,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
         foreach (EtcdMember member in Member)
         {
             _members.Add(MemberRowsAttribute.RefusalOf(member) is not { } refusal ? member
-                : throw (refusal as EtcdHaException ?? new EtcdTopologyException("MemberRowInvalid", refusal.Message)));
+                : throw (refusal as EtcdHaException ?? new EtcdTopologyException(EtcdError.MemberRowInvalid, refusal.Message)));
         }
     });
 
@@ -282,7 +282,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     {
         if (ExcludeCaKey && CaKeyHost is not (null or EtcdTopology.NoCaKeyHost))
         {
-            throw new EtcdTopologyException("CaKeyHostExcluded", CaKeyHost) { Subject = CaKeyHost };
+            throw new EtcdTopologyException(EtcdError.CaKeyHostExcluded, CaKeyHost) { Subject = CaKeyHost };
         }
 
         bool isGenerated = ParameterSetName == WithToken && InitialClusterToken is null;

@@ -115,7 +115,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         _topology ??= topology;
         if (!ReferenceEquals(_topology, topology))
         {
-            throw new EtcdTopologyException("ReportOfSeveralClusters", _path) { Subject = topology };
+            throw new EtcdTopologyException(EtcdError.ReportOfSeveralClusters, _path) { Subject = topology };
         }
     }
 
@@ -170,7 +170,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             return ClientCertificateFiles.Read(
                 cluster.StagingPath, cluster.Topology, first, EtcdClientIdentity.Healthcheck, _client.Ca, _client.Certificate, _client.Key);
         }
-        catch (EtcdCertificateException e) when (_client is (null, null, null) && e.ErrorId == "ClientCertificateMissing")
+        catch (EtcdCertificateException e) when (_client is (null, null, null) && e.Id == EtcdError.ClientCertificateMissing)
         {
             problem = e.Message;
             cluster.Pipeline.WriteWarning($"The health is not asked: {e.Message}");

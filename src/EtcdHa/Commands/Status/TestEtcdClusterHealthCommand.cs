@@ -114,7 +114,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         {
             if (MyInvocation.BoundParameters.ContainsKey(nameof(Client)) && (CertificatePath ?? KeyPath) is { } named)
             {
-                throw new EtcdCertificateException("HealthClientContradiction", Client) { Subject = named };
+                throw new EtcdCertificateException(EtcdError.HealthClientContradiction, Client) { Subject = named };
             }
 
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
@@ -227,7 +227,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         {
             string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
             pipeline.WriteError(ErrorRecords.From(
-                new EtcdTimeoutException("ClusterNotHealthy", TimeoutSec, reasons) { Subject = rows[0].Topology }, null));
+                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, TimeoutSec, reasons) { Subject = rows[0].Topology }, null));
         }
     }
 
@@ -249,7 +249,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             return ClientCertificateFiles.Read(
                 work.StagingPath, work.Topology, work.Member, Client, _files.Ca, _files.Certificate, _files.Key);
         }
-        catch (EtcdCertificateException e) when (e.ErrorId == "ClientCertificateMissing" && IsOnHosts(work))
+        catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {
             await using var hosts = new ClusterHosts(Connector(pipeline), member => Targets.Resolve(member, work.Topology));
             if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken) is { } found)

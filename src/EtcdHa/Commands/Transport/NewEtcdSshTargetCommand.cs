@@ -148,7 +148,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
             : HostKeyPolicy is not (null or EtcdHostKeyPolicy.Pinned);
         if (contradiction)
         {
-            ThrowTerminatingError(ErrorRecords.From(new EtcdTopologyException("HostKeyPolicyContradiction", HostKeyPolicy), HostKeyPolicy));
+            ThrowTerminatingError(
+                ErrorRecords.From(new EtcdTopologyException(EtcdError.HostKeyPolicyContradiction, HostKeyPolicy), HostKeyPolicy));
         }
     }
 

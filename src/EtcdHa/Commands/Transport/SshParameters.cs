@@ -47,5 +47,5 @@ internal static class SshParameters
     public static string? UserName(string? userName, PSCredential? credential) =>
         credential is null ? userName
         : userName is null || userName == credential.UserName ? credential.UserName
-        : throw new EtcdTopologyException("SshCredentialContradiction", userName, credential.UserName);
+        : throw new EtcdTopologyException(EtcdError.SshCredentialContradiction, userName, credential.UserName);
 }

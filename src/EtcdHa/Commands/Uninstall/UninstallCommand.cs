@@ -38,7 +38,7 @@ public abstract class UninstallCommand : ClusterCommand
         endsCluster &= !removal.HasOthers;
         if (!endsCluster && !AllowQuorumLoss && removal.Effect is { KeepsQuorum: false })
         {
-            throw new EtcdClusterException("RemovalBreaksQuorum", removal.EffectText) { Subject = cluster.Topology };
+            throw new EtcdClusterException(EtcdError.RemovalBreaksQuorum, removal.EffectText) { Subject = cluster.Topology };
         }
 
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(seen, removal.Describe);

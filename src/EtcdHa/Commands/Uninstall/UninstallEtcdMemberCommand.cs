@@ -38,7 +38,7 @@ public sealed class UninstallEtcdMemberCommand : UninstallCommand
     {
         if (Member is null)
         {
-            throw new EtcdTopologyException("MemberNotNamed", topology);
+            throw new EtcdTopologyException(EtcdError.MemberNotNamed, topology);
         }
     }
 

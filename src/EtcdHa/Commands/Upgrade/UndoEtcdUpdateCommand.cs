@@ -40,7 +40,7 @@ public sealed class UndoEtcdUpdateCommand : UpgradeCommand
         if (ClusterUpgrade.Before(view, new StagingFolder(cluster.StagingPath).IsDowngrading) is not { } before)
         {
             string versions = ClusterUpgrade.Versions(view);
-            throw new EtcdClusterException("EtcdUpdateWindowClosed", cluster.Topology, versions) { Subject = view.Quorum };
+            throw new EtcdClusterException(EtcdError.EtcdUpdateWindowClosed, cluster.Topology, versions) { Subject = view.Quorum };
         }
 
         await UpdateAsync(cluster, health, view, before, holdLast: false, mayDowngrade: false, cancellationToken);

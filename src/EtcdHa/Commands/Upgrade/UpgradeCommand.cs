@@ -59,7 +59,7 @@ public abstract class UpgradeCommand : PlanCommand
         {
             string findings = string.Join("; ", errors.Select(e => e.Finding));
             string remedies = string.Join(" ", errors.Select(e => e.Remedy));
-            throw new EtcdClusterException("EtcdUpdateRefused", cluster.Topology, findings, remedies) { Subject = errors };
+            throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, cluster.Topology, findings, remedies) { Subject = errors };
         }
 
         // The leader has then to hand over once.
@@ -134,7 +134,8 @@ public abstract class UpgradeCommand : PlanCommand
             {
                 isDone = await UpgradeToAsync(cluster, health, update, hop, [.. members.Select(m => m.Name)], cancellationToken);
             }
-            catch (EtcdHaException e) when (update.LowersDataBefore(hop) && e.ErrorId is "EtcdUpdateRefused" or "EtcdPlanBreaksQuorum")
+            catch (EtcdHaException e) when (update.LowersDataBefore(hop)
+                && e.Id is EtcdError.EtcdUpdateRefused or EtcdError.EtcdPlanBreaksQuorum)
             {
                 // No member was touched.
                 await SetDowngradeAsync(cluster, health, null, cancellationToken);
@@ -152,7 +153,7 @@ public abstract class UpgradeCommand : PlanCommand
             if (!isDone)
             {
                 string versions = ClusterUpgrade.Versions(await ObserveAsync(cluster, health, cancellationToken));
-                var paused = new EtcdClusterException("EtcdUpdatePaused", cluster.Topology, versions) { Subject = hop };
+                var paused = new EtcdClusterException(EtcdError.EtcdUpdatePaused, cluster.Topology, versions) { Subject = hop };
                 cluster.Pipeline.WriteError(ErrorRecords.From(paused, hop));
                 return;
             }
@@ -228,7 +229,7 @@ public abstract class UpgradeCommand : PlanCommand
                 string finding = $"the hosts differ in more than etcd: {string.Join("; ", others.AsEnumerable())}";
                 const string Remedy = "Record what the cluster was built with in the topology (caKeyHost, kubelet), or run "
                     + "Install-EtcdCluster first, which shows each of these changes and asks.";
-                throw new EtcdClusterException("EtcdUpdateRefused", hop, finding, Remedy) { Subject = plan };
+                throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, hop, finding, Remedy) { Subject = plan };
             }
 
             bool may = await work.MayRunAsync(plan, AllowQuorumLoss, isWhatIf: false, asks: false);

@@ -110,7 +110,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     public async Task Why_another_host_does_not_connect_is_told_in_its_own_words()
     {
         EtcdEndpoint closed = new(new Uri("https://10.0.0.6:2379"), (host, port, _) =>
-            throw new EtcdSshException("SshUnreachableFromJumpHost", $"{host}:{port}", "ubuntu@10.0.0.10", "Connection refused"));
+            throw new EtcdSshException(EtcdError.SshUnreachableFromJumpHost, $"{host}:{port}", "ubuntu@10.0.0.10", "Connection refused"));
 
         EtcdEndpointHealth row = await _client.CheckAsync(closed, _credentials).Guarded();
 

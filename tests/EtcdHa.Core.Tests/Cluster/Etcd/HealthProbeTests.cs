@@ -240,7 +240,7 @@ public sealed class HealthProbeTests : IDisposable
         public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
         {
             Connected.Add((host, port));
-            return IsLost ? throw new EtcdSshException("SshConnectionLost", "fake") : Task.FromResult(Stream.Null);
+            return IsLost ? throw new EtcdSshException(EtcdError.SshConnectionLost, "fake") : Task.FromResult(Stream.Null);
         }
 
         public ValueTask DisposeAsync()

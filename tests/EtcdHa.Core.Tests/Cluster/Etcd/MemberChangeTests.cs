@@ -55,7 +55,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         {
             if (refusals-- > 0)
             {
-                throw new EtcdClusterException("EtcdMembersNotChanged", "infra0", "etcdserver: unhealthy cluster");
+                throw new EtcdClusterException(EtcdError.EtcdMembersNotChanged, "infra0", "etcdserver: unhealthy cluster");
             }
 
             Make(change);
@@ -72,7 +72,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => ChangeAsync(
             new LearnerAdded(NewUrl), EtcdQuorumStep.Add,
-            _ => throw new EtcdClusterException("EtcdMembersNotChanged", "infra0", "etcdserver: too many learner members in cluster")));
+            _ => throw new EtcdClusterException(EtcdError.EtcdMembersNotChanged, "infra0", "etcdserver: too many learner members in cluster")));
 
         Assert.Contains("too many learner members", refused.Message, StringComparison.Ordinal);
     }
@@ -96,7 +96,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => quorumGuard.ChangeMembersAsync(
             new MemberRemoved("2"), new Disruption(EtcdQuorumStep.Remove, []), TestContext.Current.CancellationToken,
-            view => view.Find(Topology.Members[2]) is { Service: EtcdMemberService.Serving } ? new("EtcdMemberServes", "infra2") : null));
+            view => view.Find(Topology.Members[2]) is { Service: EtcdMemberService.Serving } ? new(EtcdError.EtcdMemberServes, "infra2") : null));
 
         Assert.Equal("EtcdMemberServes", refused.ErrorId);
     }
@@ -130,7 +130,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     private void MakeAndLose(MemberChange change)
     {
         Make(change);
-        throw new EtcdClusterException("EtcdMembersNotChanged", "infra0", "context deadline exceeded");
+        throw new EtcdClusterException(EtcdError.EtcdMembersNotChanged, "infra0", "context deadline exceeded");
     }
 
     private void Make(MemberChange change) => _members = change switch
@@ -151,7 +151,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
         // One against one, and one that did not answer.
         Assert.Equal([Undecided, Undecided, Unknown], await CompareAsync(
-            (m, _) => m.Name == "infra2" ? throw new EtcdClusterException("EtcdHashFailed", m, "timed out") : new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
+            (m, _) => m.Name == "infra2" ? throw new EtcdClusterException(EtcdError.EtcdHashFailed, m, "timed out") : new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Fact]
     public async Task A_host_that_is_lost_while_data_is_compared_leaves_its_member_unknown_only()
         => Assert.Equal([Same, Unknown, Same], await CompareAsync((m, _) => m.Name == "infra1"
-            ? throw new EtcdSshException("SshConnectionLost", "10.0.0.7") : new(7, 5, Newest(m))));
+            ? throw new EtcdSshException(EtcdError.SshConnectionLost, "10.0.0.7") : new(7, 5, Newest(m))));
 
     private static long Newest(EtcdMember member) => 10 + member.Name[^1] - '0';
 

@@ -226,7 +226,7 @@ public sealed class CertificateChecksTests : IDisposable
 
     private static string? Problem(string pem) => CertificateKey.FromPem(Encoding.ASCII.GetBytes(pem)).Problem;
 
-    private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now) => Assert.Single(CertificateChecks.CheckCa(pem, key, now)).ErrorId;
+    private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now) => Assert.Single(CertificateChecks.CheckCa(pem, key, now)).ErrorId.ToString();
 
     private IReadOnlyList<string> Check(string pem, CertificateKey? key, DateTimeOffset? now = null)
         => CertificateChecks.CheckLeaf(pem, key, _authority.Pem, _server, EtcdKeyAlgorithm.EcdsaP256, now ?? Make.Now);

@@ -66,7 +66,7 @@ public sealed class ClusterBackupTests : IDisposable
         Task BreakAsync(Stream file)
         {
             file.Write(Data.AsSpan(0, 5000));
-            throw new EtcdClusterException("EtcdSnapshotFailed", "infra0", "connection lost");
+            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, "infra0", "connection lost");
         }
 
         EtcdBackup backup = await TakeAsync(cluster, Health(file => asked++ == 0 ? BreakAsync(file) : file.WriteAsync(Data).AsTask()), _files["one.db"]);
@@ -105,7 +105,7 @@ public sealed class ClusterBackupTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         EtcdBackup later = await TakeAsync(
             cluster,
-            Health() with { Hash = (_, revision) => revision == 0 ? new(1, Known.Revision!.Value + 5, Known.Revision.Value + 9) : throw new EtcdClusterException("EtcdHashFailed", "infra0", "compacted") },
+            Health() with { Hash = (_, revision) => revision == 0 ? new(1, Known.Revision!.Value + 5, Known.Revision.Value + 9) : throw new EtcdClusterException(EtcdError.EtcdHashFailed, "infra0", "compacted") },
             _files["later.db"]);
         Assert.Equal((true, EtcdSnapshotProof.NoLongerPossible), (later.IsVerified, later.Snapshot.LiveProof));
 

@@ -86,7 +86,7 @@ public sealed class ApiServerRolloutTests
             }
 
             IsReady = ComesBack;
-            return ComesBack ? Task.CompletedTask : throw new EtcdHostException("ApiServerNotBack", HostName, 0, "");
+            return ComesBack ? Task.CompletedTask : throw new EtcdHostException(EtcdError.ApiServerNotBack, HostName, 0, "");
         }
     }
 }

@@ -177,7 +177,7 @@ public sealed class PlanRunnerTests
             Exception? Cut(EtcdPlanStep step)
             {
                 reached |= step.Number == number;
-                return step.Number == number ? new EtcdClusterException("EtcdMemberListFailed", "workstation", "switched off") : null;
+                return step.Number == number ? new EtcdClusterException(EtcdError.EtcdMemberListFailed, "workstation", "switched off") : null;
             }
 
             await cluster.TryRunAsync(plan, new RecordingJournal { Before = after ? _ => null : Cut, After = after ? Cut : _ => null });
@@ -268,7 +268,7 @@ public sealed class PlanRunnerTests
 
     private sealed class RefusingJournal : IRunJournal
     {
-        public Task BeginAsync(EtcdRun run, ClusterHosts hosts, CancellationToken cancellationToken) => throw new EtcdClusterException("EtcdMemberListFailed", "locked", "by another run");
+        public Task BeginAsync(EtcdRun run, ClusterHosts hosts, CancellationToken cancellationToken) => throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, "locked", "by another run");
 
         public void StepStarting(EtcdPlanStep planStep) => throw new NotSupportedException();
 

@@ -138,7 +138,7 @@ public sealed class EtcdMaintenanceTests
     private static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
         => await ClusterAlarms.ListAsync(health, await quorumGuard.ObserveAsync([], Token), Token);
 
-    internal static EtcdCall<bool> Put(string key, int size) => new("EtcdNotWritable", "put", HangGuard.Limit, async (connection, limit) =>
+    internal static EtcdCall<bool> Put(string key, int size) => new(EtcdError.EtcdNotWritable, "put", HangGuard.Limit, async (connection, limit) =>
     {
         await connection.Kv.PutAsync(
             new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) }, cancellationToken: limit);

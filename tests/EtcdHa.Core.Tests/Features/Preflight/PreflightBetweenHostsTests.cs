@@ -64,7 +64,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         EtcdTopology cluster = NewCluster();
         cluster = cluster with { Members = [.. cluster.Members, new("infra2", "192.0.2.8")] };
         var down = new PreflightHost(
-            cluster.Members[2], "ubuntu@192.0.2.8", NoStaging, null, new EtcdSshException("SshHostUnreachable", "192.0.2.8:22", "No route to host") { Subject = "ubuntu@192.0.2.8" });
+            cluster.Members[2], "ubuntu@192.0.2.8", NoStaging, null, new EtcdSshException(EtcdError.SshHostUnreachable, "192.0.2.8:22", "No route to host") { Subject = "ubuntu@192.0.2.8" });
 
         IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, fit), Host(cluster, 1, closed), down);
 

@@ -11,7 +11,7 @@ public sealed class RestoreApiServersTests
         var topology = new EtcdTopology { KubernetesVersion = "v1.33.13", Members = [new("infra0", "10.0.0.6")], ControlPlane = [new("cp1")] };
         List<string> warnings = [];
         await using var servers = new RestoreApiServers(
-            topology, (host, _) => throw new EtcdSshException("SshConnectionLost", host), TimeSpan.Zero, new RunEvents { Warning = warnings.Add },
+            topology, (host, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, host), TimeSpan.Zero, new RunEvents { Warning = warnings.Add },
             TimeProvider.System);
 
         await servers.InspectAsync(TestContext.Current.CancellationToken);

@@ -115,7 +115,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         public bool IsClosed { get; private set; }
 
         public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
-            => throw new EtcdHostException("RemoteToolMissing", "fake", "sh");
+            => throw new EtcdHostException(EtcdError.RemoteToolMissing, "fake", "sh");
 
         public async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
         {

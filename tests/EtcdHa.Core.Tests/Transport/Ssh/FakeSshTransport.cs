@@ -62,7 +62,7 @@ internal sealed class FakeSshTransport(Func<FakeCommand, CancellationToken, Task
     });
 
     /// <summary>A connection that breaks as soon as a command is sent.</summary>
-    public static FakeSshTransport Broken() => new((_, _) => throw new EtcdSshException("SshConnectionLost", "fake"));
+    public static FakeSshTransport Broken() => new((_, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, "fake"));
 
     /// <summary>A framed answer, with noise before it as login scripts write it.</summary>
     public static SshExecResult Framed(FakeCommand command, int code, string output, string errorOutput, string noise = "") => new(

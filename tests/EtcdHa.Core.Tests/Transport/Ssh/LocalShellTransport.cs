@@ -72,7 +72,7 @@ internal sealed class LocalShellTransport : ISshTransport
     {
         int length = Math.Min(BreakInputAt ?? int.MaxValue, standardInput.Length);
         SshExecResult result = await ExecuteAsync(command, standardInput[..length], closeInput: true, cancellationToken);
-        return BreakInputAt < standardInput.Length ? throw new EtcdSshException("SshConnectionLost", "local") : result;
+        return BreakInputAt < standardInput.Length ? throw new EtcdSshException(EtcdError.SshConnectionLost, "local") : result;
     }
 
     /// <summary>Runs a command whose input may stay open behind what is given: a host that has not noticed the end of its connection.</summary>

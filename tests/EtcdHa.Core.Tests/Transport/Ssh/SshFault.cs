@@ -96,6 +96,6 @@ internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
             return ValueTask.CompletedTask;
         }
 
-        private static EtcdSshException Lost() => new("SshConnectionLost", "fake");
+        private static EtcdSshException Lost() => new(EtcdError.SshConnectionLost, "fake");
     }
 }

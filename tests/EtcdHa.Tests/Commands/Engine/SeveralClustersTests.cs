@@ -17,7 +17,7 @@ internal sealed class TestClusterWorkCommand : ClusterCommand
     {
         if (cluster.Members[0].Name == "broken")
         {
-            throw new EtcdTopologyException("MemberNotNamed", cluster.Topology) { Subject = cluster.Topology };
+            throw new EtcdTopologyException(EtcdError.MemberNotNamed, cluster.Topology) { Subject = cluster.Topology };
         }
 
         cluster.Pipeline.WriteObject(string.Join(',', cluster.Members));

@@ -92,7 +92,7 @@ internal sealed class SshConfig(SshConfigQuery query)
 
     /// <param name="reason">How it is wrong: the rest of a sentence.</param>
     public static EtcdSshConfigException Invalid(SshConfigValue value, string reason) =>
-        new("SshConfigInvalid", value.Place, reason) { Subject = value.Place };
+        new(EtcdError.SshConfigInvalid, value.Place, reason) { Subject = value.Place };
 
     private static string Fill(string text, SshConfigValue value, Func<char, string?> token, Func<string, string?>? variable = null)
     {

@@ -76,7 +76,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
         string path = isUsers ? Path.Combine(environment.HomeDirectory, ".ssh", "config") : expand(target.ConfigFile!);
         if (!isUsers && !environment.FileExists(path))
         {
-            throw new EtcdSshConfigException("SshConfigMissing", path) { Subject = path };
+            throw new EtcdSshConfigException(EtcdError.SshConfigMissing, path) { Subject = path };
         }
 
         SshConfig found = environment.ConfigFiles is { } files
@@ -105,7 +105,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
     {
         if (found.First(keyword) is { IsNone: false, Place: var place })
         {
-            throw new EtcdSshConfigException("SshConfigUnsupported", place, keyword) { Subject = place };
+            throw new EtcdSshConfigException(EtcdError.SshConfigUnsupported, place, keyword) { Subject = place };
         }
     }
 

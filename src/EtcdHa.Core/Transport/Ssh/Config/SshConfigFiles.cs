@@ -17,12 +17,12 @@ internal sealed class SshConfigFiles : ISshConfigFiles
             using FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             if (isUsers && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & OthersWrite) != 0)
             {
-                throw new EtcdSshConfigException("SshConfigWritableByOthers", path) { Subject = path };
+                throw new EtcdSshConfigException(EtcdError.SshConfigWritableByOthers, path) { Subject = path };
             }
 
             using StreamReader reader = new(stream, Encoding.UTF8);
             return BoundedText.Read(reader, MaximumLength - 1)
-                ?? throw new EtcdSshConfigException("SshConfigUnreadable", path, "it is larger than 1 MiB") { Subject = path };
+                ?? throw new EtcdSshConfigException(EtcdError.SshConfigUnreadable, path, "it is larger than 1 MiB") { Subject = path };
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -30,7 +30,7 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
         {
-            throw new EtcdSshConfigException(e, "SshConfigUnreadable", path, e.Message) { Subject = path };
+            throw new EtcdSshConfigException(e, EtcdError.SshConfigUnreadable, path, e.Message) { Subject = path };
         }
     }
 

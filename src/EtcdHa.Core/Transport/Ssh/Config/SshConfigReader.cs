@@ -120,7 +120,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         {
             if (block.Undecided is not null)
             {
-                throw new EtcdSshConfigException("SshConfigMatchUndecided", block.Place, block.Undecided, keyword.Name, value.Place)
+                throw new EtcdSshConfigException(EtcdError.SshConfigMatchUndecided, block.Place, block.Undecided, keyword.Name, value.Place)
                 {
                     Subject = block.Place,
                 };

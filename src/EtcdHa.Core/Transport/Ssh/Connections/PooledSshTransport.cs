@@ -37,7 +37,7 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         {
             return await work();
         }
-        catch (Exception e) when (e is OperationCanceledException or EtcdSshException { ErrorId: "SshConnectionLost" })
+        catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
             // The host may hang: a new connection shows it sooner than another command on this one would.
             _isDoubtful = true;

@@ -30,12 +30,12 @@ internal sealed class RetryingSshConnector(
             {
                 return await connector.ConnectAsync(target, cancellationToken);
             }
-            catch (EtcdSshException e) when (e.ErrorId == "SshHungUp" && subject.Equals(e.Subject) && attempt < MaximumAttempts)
+            catch (EtcdSshException e) when (e.Id == EtcdError.SshHungUp && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
                 // A jump host that hung up has been dialled again already.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
-            catch (EtcdSshException e) when (e.ErrorId == "SshShutOut" && subject.Equals(e.Subject) && shutOut < PausesShutOut.Length)
+            catch (EtcdSshException e) when (e.Id == EtcdError.SshShutOut && subject.Equals(e.Subject) && shutOut < PausesShutOut.Length)
             {
                 TimeSpan pause = Some(PausesShutOut[shutOut++]);
                 log?.Warning($"{e.Message} Trying again in {pause.TotalSeconds:0} seconds.");

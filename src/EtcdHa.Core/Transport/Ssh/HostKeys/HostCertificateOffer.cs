@@ -29,7 +29,7 @@ internal static class HostCertificateOffer
                 SshCertificate? certificate = SshCertificate.FromBlob(blob);
                 if (certificate is null || certificate.Key.Type != SshAlgorithms.KeyType(name))
                 {
-                    throw new EtcdSshHostKeyException("SshHostKeyUnreadable", target.ToString()) { Subject = target.ToString() };
+                    throw new EtcdSshHostKeyException(EtcdError.SshHostKeyUnreadable, target.ToString()) { Subject = target.ToString() };
                 }
 
                 KeyHostAlgorithm key = plain[name](certificate.Key.ToArray());

@@ -34,7 +34,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
             bool counts = _certificate.Counts(certificate);
             if (_certificate.Ca is { Status: HostKeyStatus.Revoked, Entry: { } entry })
             {
-                Refusal = Error("SshHostKeyRevoked", target.ToString(), entry.Key.Type, entry.Key.Fingerprint, entry.Place);
+                Refusal = Error(EtcdError.SshHostKeyRevoked, target.ToString(), entry.Key.Type, entry.Key.Fingerprint, entry.Place);
                 throw Refusal;
             }
 
@@ -67,7 +67,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
 
             try
             {
-                SshHostKey key = SshHostKey.FromBlob(blob) ?? throw Error("SshHostKeyUnreadable", target.ToString());
+                SshHostKey key = SshHostKey.FromBlob(blob) ?? throw Error(EtcdError.SshHostKeyUnreadable, target.ToString());
                 if (_accepted is null)
                 {
                     Evaluate(key);
@@ -105,7 +105,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         if (target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked)
         {
             verdict = key.Fingerprint == target.HostKeyFingerprint ? verdict with { Status = HostKeyStatus.Trusted }
-                : throw Error("SshHostKeyPinMismatch", target.ToString(), key.Type, key.Fingerprint, target.HostKeyFingerprint ?? "");
+                : throw Error(
+                    EtcdError.SshHostKeyPinMismatch, target.ToString(), key.Type, key.Fingerprint, target.HostKeyFingerprint ?? "");
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
@@ -125,11 +126,11 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
             case HostKeyStatus.Trusted:
                 return;
             case HostKeyStatus.Changed:
-                throw Error("SshHostKeyChanged", target.ToString(), key.Type, key.Fingerprint,
+                throw Error(EtcdError.SshHostKeyChanged, target.ToString(), key.Type, key.Fingerprint,
                     verdict.Entry!.Key.Type, verdict.Entry.Key.Fingerprint, verdict.Entry.Place,
                     PosixShell.Join("ssh-keygen", "-f", verdict.Entry.Path, "-R", target.KnownHostsName.Text));
             case HostKeyStatus.Revoked:
-                throw Error("SshHostKeyRevoked", target.ToString(), key.Type, key.Fingerprint, verdict.Entry!.Place);
+                throw Error(EtcdError.SshHostKeyRevoked, target.ToString(), key.Type, key.Fingerprint, verdict.Entry!.Place);
             default:
                 throw _certificate.Presented is { } presented ? Invalid(presented, _certificate.Problem!) : Unknown(key);
         }
@@ -139,13 +140,13 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         string scan = PosixShell.Join("ssh-keyscan", "-p", target.Port.ToString(CultureInfo.InvariantCulture), target.HostName);
         return Error(
-            "SshHostKeyUnknown", target.ToString(), key.Type, key.Fingerprint, string.Join(", ", target.KnownHostsFiles),
+            EtcdError.SshHostKeyUnknown, target.ToString(), key.Type, key.Fingerprint, string.Join(", ", target.KnownHostsFiles),
             target.HostKeyAlias is null ? scan : $"{scan} | {PosixShell.Join("sed", $"s/^[^ ]*/{target.KnownHostsName}/")}");
     }
 
     private EtcdSshHostKeyException Invalid(SshCertificate certificate, string problem) =>
-        Error("SshHostCertificateInvalid", target.ToString(), problem, certificate.Key.Type, certificate.Key.Fingerprint,
+        Error(EtcdError.SshHostCertificateInvalid, target.ToString(), problem, certificate.Key.Type, certificate.Key.Fingerprint,
             certificate.Ca.Fingerprint, target.KnownHostsName.WithoutPort ?? target.KnownHostsName.Text);
 
-    private EtcdSshHostKeyException Error(string id, params object?[] arguments) => new(id, arguments) { Subject = target.ToString() };
+    private EtcdSshHostKeyException Error(EtcdError id, params object?[] arguments) => new(id, arguments) { Subject = target.ToString() };
 }

@@ -66,7 +66,7 @@ internal static class KnownHostsStore
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            throw new EtcdSshHostKeyException(e, "SshKnownHostsUnwritable", path, e.Message) { Subject = path };
+            throw new EtcdSshHostKeyException(e, EtcdError.SshKnownHostsUnwritable, path, e.Message) { Subject = path };
         }
     }
 
@@ -77,7 +77,7 @@ internal static class KnownHostsStore
             // OpenSSH sees no key in UTF-16 either, and whoever wrote it so would be told to add what is there.
             string text = ReadFile(path);
             return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
-                ? throw new EtcdSshHostKeyException("SshKnownHostsWide", path) { Subject = path }
+                ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsWide, path) { Subject = path }
                 : KnownHostsFile.Parse(path, text is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : text);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
@@ -86,7 +86,7 @@ internal static class KnownHostsStore
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdSshHostKeyException(e, "SshKnownHostsUnreadable", path, e.Message) { Subject = path };
+            throw new EtcdSshHostKeyException(e, EtcdError.SshKnownHostsUnreadable, path, e.Message) { Subject = path };
         }
     }
 
@@ -107,7 +107,7 @@ internal static class KnownHostsStore
         }
 
         EtcdSshHostKeyException Unusable(Exception? cause, string reason) =>
-            new(cause, "SshRevokedKeysUnusable", path, reason) { Subject = path };
+            new(cause, EtcdError.SshRevokedKeysUnusable, path, reason) { Subject = path };
     }
 
     private static string ReadFile(string path)

@@ -43,7 +43,7 @@ internal static class SshHostKeyScanner
                     break;
                 }
             }
-            catch (EtcdSshException e) when (e.ErrorId == "SshNoCommonAlgorithm" && keys.Count > 0)
+            catch (EtcdSshException e) when (e.Id == EtcdError.SshNoCommonAlgorithm && keys.Count > 0)
             {
                 break;
             }
@@ -159,6 +159,6 @@ internal static class SshHostKeyScanner
         }
 
         SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;
-        return key ?? throw new EtcdSshHostKeyException("SshHostKeyUnreadable", target.ToString()) { Subject = target.ToString() };
+        return key ?? throw new EtcdSshHostKeyException(EtcdError.SshHostKeyUnreadable, target.ToString()) { Subject = target.ToString() };
     }
 }

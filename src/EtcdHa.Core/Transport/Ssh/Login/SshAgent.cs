@@ -117,5 +117,5 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
     }
 
     private EtcdSshAuthenticationException Unavailable(Exception? cause, string reason) =>
-        new(cause, "SshAgentUnavailable", path, reason) { Subject = path };
+        new(cause, EtcdError.SshAgentUnavailable, path, reason) { Subject = path };
 }

@@ -77,11 +77,13 @@ internal sealed class SshCandidates
         SshAgentIdentity? inAgent = held.FirstOrDefault(identity => identity.Certificate is null && identity.Key.Equals(certificate.Key));
         SshIdentityFile? file = files.FirstOrDefault(candidate => candidate.Problem is null && certificate.Key.Equals(candidate.PublicKey));
         int side = certificate.CompareTo(now);
-        (string Id, string[] Arguments)? refusal = certificate.Kind != SshCertificateKind.User ? ("SshCertificateNotForUsers", [])
+        (EtcdError Id, string[] Arguments)? refusal = certificate.Kind != SshCertificateKind.User
+            ? (EtcdError.SshCertificateNotForUsers, [])
             : side != 0
-                ? (side < 0 ? "SshCertificateNotYetValid" : "SshCertificateExpired",
+                ? (side < 0 ? EtcdError.SshCertificateNotYetValid : EtcdError.SshCertificateExpired,
                     [SshCertificate.Time(certificate.ValidAfter), SshCertificate.Time(certificate.ValidBefore)])
-            : inAgent is null && file is null ? ("SshCertificateWithoutKey", [$"{certificate.Key.Type} {certificate.Key.Fingerprint}"])
+            : inAgent is null && file is null
+            ? (EtcdError.SshCertificateWithoutKey, [$"{certificate.Key.Type} {certificate.Key.Fingerprint}"])
             : null;
         if (refusal is var (id, arguments))
         {

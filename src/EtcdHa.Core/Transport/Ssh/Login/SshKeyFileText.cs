@@ -14,19 +14,19 @@ internal static class SshKeyFileText
 
     /// <summary>Why a file cannot be a private key for this module.</summary>
     /// <returns>The id of an error; null when it may be one.</returns>
-    public static string? Refusal(ReadOnlySpan<byte> content)
+    public static EtcdError? Refusal(ReadOnlySpan<byte> content)
     {
         string start = Encoding.ASCII.GetString(content[..Math.Min(content.Length, 128)]).TrimStart();
         string type = start.Split([' ', '\t', '\n'], 2)[0];
-        return start.StartsWith("PuTTY-User-Key-File", StringComparison.Ordinal) ? "SshIdentityFilePutty"
-            : start.StartsWith("---- BEGIN SSH2 ", StringComparison.Ordinal) ? "SshIdentityFileSsh2"
-            : start.StartsWith("-----BEGIN DSA PRIVATE KEY", StringComparison.Ordinal) ? "SshIdentityFileDsa"
-            : SshCertificate.IsCertificate(type) ? "SshIdentityFileCertificate"
-            : PublicKey(content) is not null ? "SshIdentityFilePublic"
+        return start.StartsWith("PuTTY-User-Key-File", StringComparison.Ordinal) ? EtcdError.SshIdentityFilePutty
+            : start.StartsWith("---- BEGIN SSH2 ", StringComparison.Ordinal) ? EtcdError.SshIdentityFileSsh2
+            : start.StartsWith("-----BEGIN DSA PRIVATE KEY", StringComparison.Ordinal) ? EtcdError.SshIdentityFileDsa
+            : SshCertificate.IsCertificate(type) ? EtcdError.SshIdentityFileCertificate
+            : PublicKey(content) is not null ? EtcdError.SshIdentityFilePublic
             : OpenSshPublicKey(content)?.Type switch
             {
-                { } sk when sk.StartsWith("sk-", StringComparison.Ordinal) => "SshIdentityFileHardware",
-                "ssh-dss" => "SshIdentityFileDsa",
+                { } sk when sk.StartsWith("sk-", StringComparison.Ordinal) => EtcdError.SshIdentityFileHardware,
+                "ssh-dss" => EtcdError.SshIdentityFileDsa,
                 _ => null,
             };
     }

@@ -43,7 +43,7 @@ internal static class SshKeyFiles
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 // The parser's own text is left out: it may quote the file.
-                return new SshIdentityFile(path, key) { Problem = Error("SshIdentityFileInvalid", path) };
+                return new SshIdentityFile(path, key) { Problem = Error(EtcdError.SshIdentityFileInvalid, path) };
             }
         });
     }
@@ -59,7 +59,7 @@ internal static class SshKeyFiles
         {
             // Some formats cannot tell a wrong passphrase from a damaged file.
             SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
-            return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error("SshPassphraseWrong", path) };
+            return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseWrong, path) };
         }
     });
 
@@ -68,7 +68,7 @@ internal static class SshKeyFiles
         SshKeyFileText.PublicKey(ReadContent(path, isPrivate: false)) is { } key
             && SshCertificate.FromBlob(key.Blob.Span) is { } certificate
             ? certificate
-            : throw Error("SshCertificateInvalid", path);
+            : throw Error(EtcdError.SshCertificateInvalid, path);
 
     // The content is zeroed again; where it cannot be had, that is the file's problem.
     private static SshIdentityFile Open(string path, SshHostKey? named, Func<byte[], SshIdentityFile> read)
@@ -120,16 +120,17 @@ internal static class SshKeyFiles
                 && SshKeyFileText.PublicKey(content) is null)
             {
                 Array.Clear(content);
-                throw Error("SshIdentityFileExposed", path);
+                throw Error(EtcdError.SshIdentityFileExposed, path);
             }
 
             return content;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
         {
-            throw new EtcdSshAuthenticationException(e, "SshIdentityFileUnreadable", path, SshErrors.Plain(e.Message)) { Subject = path };
+            throw new EtcdSshAuthenticationException(
+                e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Plain(e.Message)) { Subject = path };
         }
     }
 
-    private static EtcdSshAuthenticationException Error(string id, string path) => new(id, path) { Subject = path };
+    private static EtcdSshAuthenticationException Error(EtcdError id, string path) => new(id, path) { Subject = path };
 }

@@ -72,7 +72,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
     private static SshIdentityFile Refused(SshIdentityFile file) => new(file.Path, file.PublicKey)
     {
         IsEncrypted = true,
-        Problem = file.Problem ?? new EtcdSshAuthenticationException("SshIdentityFileEncrypted", file.Path) { Subject = file.Path },
+        Problem = file.Problem ?? new EtcdSshAuthenticationException(EtcdError.SshIdentityFileEncrypted, file.Path) { Subject = file.Path },
     };
 
     private sealed class Entry

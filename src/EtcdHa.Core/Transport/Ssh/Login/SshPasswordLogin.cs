@@ -22,7 +22,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
         _bytes = SecretText.Utf8(password);
         _text = SecretText.Copy(password);
         _password = new Password(this, target.UserName, _bytes);
-        _password.PasswordExpired += (_, _) => throw Error("SshPasswordExpired", _host);
+        _password.PasswordExpired += (_, _) => throw Error(EtcdError.SshPasswordExpired, _host);
         _keyboard = new Keyboard(this, target.UserName);
         _keyboard.AuthenticationPrompt += (_, e) => Answer(e);
     }
@@ -53,7 +53,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
 
         if (_isAnswered || questions is not [{ IsEchoed: false } question] || !AsksForPassword(question.Request))
         {
-            throw Error("SshQuestionNotAnswered", _host, SshErrors.Plain(string.Join(" ", questions.Select(q => q.Request))));
+            throw Error(EtcdError.SshQuestionNotAnswered, _host, SshErrors.Plain(string.Join(" ", questions.Select(q => q.Request))));
         }
 
         _isAnswered = true;
@@ -74,7 +74,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
         return isFirst;
     }
 
-    private static EtcdSshAuthenticationException Error(string id, params object?[] arguments)
+    private static EtcdSshAuthenticationException Error(EtcdError id, params object?[] arguments)
         => new(id, arguments) { Subject = arguments[0] };
 
     private sealed class Password(SshPasswordLogin login, string userName, byte[] password)

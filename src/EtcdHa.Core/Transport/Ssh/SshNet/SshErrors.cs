@@ -38,12 +38,12 @@ internal static class SshErrors
                 => TooMany(e, subject, login),
             TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
                 => ConnectTimeout(cause, target),
-            SocketException e => new EtcdSshException(e, "SshHostUnreachable", endPoint, Plain(e.Message)) { Subject = subject },
+            SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Plain(e.Message)) { Subject = subject },
             SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
                 => NoCommonAlgorithm(cause, target, connection),
             // A host key of an algorithm that was not offered is looked up in SSH.NET's table and not found.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
-            _ => new EtcdSshException(cause, "SshConnectFailed", endPoint, Plain(cause.Message)) { Subject = subject },
+            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Plain(cause.Message)) { Subject = subject },
         };
     }
 
@@ -54,7 +54,9 @@ internal static class SshErrors
     // sshd's words (sshd.c) for whom PerSourcePenalties shut out.
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
     {
-        string id = said.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase) ? "SshShutOut" : "SshHungUp";
+        EtcdError id = said.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
+            ? EtcdError.SshShutOut
+            : EtcdError.SshHungUp;
         return new(cause, id, EndPoint(target), said) { Subject = target.ToString() };
     }
 
@@ -64,16 +66,16 @@ internal static class SshErrors
         or SshConnectionException { DisconnectReason: DisconnectReason.ConnectionLost };
 
     public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target) =>
-        new(cause, "SshConnectionLost", target.ToString()) { Subject = target.ToString() };
+        new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString() };
 
     /// <summary>A host did not make the connection it was asked for.</summary>
     public static EtcdSshException NotConnected(SshChannelRefusedException cause, string host, int port, ResolvedSshTarget through)
     {
-        string id = cause.Reason switch
+        EtcdError id = cause.Reason switch
         {
-            SshChannelRefusedException.Prohibited or SshChannelRefusedException.UnknownType => "SshJumpForwardingRefused",
-            SshChannelRefusedException.ConnectFailed => "SshUnreachableFromJumpHost",
-            _ => "SshJumpChannelRefused",
+            SshChannelRefusedException.Prohibited or SshChannelRefusedException.UnknownType => EtcdError.SshJumpForwardingRefused,
+            SshChannelRefusedException.ConnectFailed => EtcdError.SshUnreachableFromJumpHost,
+            _ => EtcdError.SshJumpChannelRefused,
         };
         string endPoint = EndPoint(host, port);
         string reason = cause.Message.Length > 0 ? Plain(cause.Message) : cause.Reason.ToString(CultureInfo.InvariantCulture);
@@ -81,11 +83,11 @@ internal static class SshErrors
     }
 
     private static EtcdSshException NoCommonAlgorithm(Exception cause, ResolvedSshTarget target, ConnectionInfo connection) =>
-        new(cause, "SshNoCommonAlgorithm", EndPoint(target), Plain(cause.Message), SshAlgorithms.Offered(connection, cause.Message))
+        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Plain(cause.Message), SshAlgorithms.Offered(connection, cause.Message))
         { Subject = target.ToString() };
 
     public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target) =>
-        new(cause, "SshConnectTimeout", EndPoint(target), target.ConnectTimeout.TotalSeconds) { Subject = target.ToString() };
+        new(cause, EtcdError.SshConnectTimeout, EndPoint(target), target.ConnectTimeout.TotalSeconds) { Subject = target.ToString() };
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {
@@ -96,14 +98,14 @@ internal static class SshErrors
         string offered = Plain(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
         if (login is { IsEmpty: true })
         {
-            return login.Skipped.Count > 0 ? login.Skipped[0] : new(cause, "SshNoIdentity", subject, offered) { Subject = subject };
+            return login.Skipped.Count > 0 ? login.Skipped[0] : new(cause, EtcdError.SshNoIdentity, subject, offered) { Subject = subject };
         }
 
-        return new(cause, "SshLoginRefused", subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
+        return new(cause, EtcdError.SshLoginRefused, subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
     }
 
     private static EtcdSshAuthenticationException TooMany(Exception cause, string subject, SshLogin login) =>
-        new(cause, "SshTooManyTries", subject, List(login.Tried), List(login.Untried), Skipped(login)) { Subject = subject };
+        new(cause, EtcdError.SshTooManyTries, subject, List(login.Tried), List(login.Untried), Skipped(login)) { Subject = subject };
 
     private static string List(IReadOnlyList<string>? descriptions) =>
         descriptions is { Count: > 0 } ? string.Join("; ", descriptions) : "nothing";

@@ -67,7 +67,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                 await _crowded.CancelAsync();
                 if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {
-                    throw new EtcdSshException(refused, "SshChannelRefused", target.ToString()) { Subject = target.ToString() };
+                    throw new EtcdSshException(refused, EtcdError.SshChannelRefused, target.ToString()) { Subject = target.ToString() };
                 }
 
                 await Task.Delay(Math.Min(25 << Math.Min(refusals - 1, 5), 500), stop.Token);
@@ -75,7 +75,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         }
         catch (SshOutputLimitException)
         {
-            throw new EtcdSshException("SshOutputTooLarge", target.ToString(), MaximumOutput >> 20) { Subject = target.ToString() };
+            throw new EtcdSshException(EtcdError.SshOutputTooLarge, target.ToString(), MaximumOutput >> 20) { Subject = target.ToString() };
         }
         catch (Exception e) when (e is not EtcdHaException and not OutOfMemoryException)
         {

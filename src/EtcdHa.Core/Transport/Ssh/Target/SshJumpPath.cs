@@ -13,9 +13,9 @@ internal sealed class SshJumpPath(params string[] hosts)
     public SshJumpPath Through(ResolvedSshTarget target, object subject)
     {
         string host = target.ToString();
-        return hosts.Contains(host) ? throw new EtcdTopologyException("SshJumpHostLoop", host, hosts[0]) { Subject = subject }
+        return hosts.Contains(host) ? throw new EtcdTopologyException(EtcdError.SshJumpHostLoop, host, hosts[0]) { Subject = subject }
             : hosts.Length > MaximumHosts
-                ? throw new EtcdTopologyException("SshJumpHostsTooMany", hosts[0], MaximumHosts) { Subject = subject }
+                ? throw new EtcdTopologyException(EtcdError.SshJumpHostsTooMany, hosts[0], MaximumHosts) { Subject = subject }
             : new SshJumpPath([.. hosts, host]);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class SshPaths(SshEnvironment environment)
     {
         if (named is not null)
         {
-            return Existing(named, "SshIdentityFileMissing");
+            return Existing(named, EtcdError.SshIdentityFileMissing);
         }
 
         // As in OpenSSH a file that only ssh_config or the defaults name need not be there; a key that an agent holds is named by its .pub.
@@ -26,7 +26,8 @@ internal sealed class SshPaths(SshEnvironment environment)
 
     /// <exception cref="EtcdSshAuthenticationException"><c>SshCertificateFileMissing</c>: one that was named does not.</exception>
     public string[] CertificateFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
-        named is not null ? Existing(named, "SshCertificateFileMissing") : [.. config.CertificateFiles.Where(environment.FileExists)];
+        named is not null ? Existing(named, EtcdError.SshCertificateFileMissing)
+            : [.. config.CertificateFiles.Where(environment.FileExists)];
 
     /// <summary>known_hosts files, which need not exist.</summary>
     public string[] KnownHostsFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
@@ -63,10 +64,10 @@ internal sealed class SshPaths(SshEnvironment environment)
 
         return Path.IsPathFullyQualified(path)
             ? path
-            : throw new EtcdTopologyException("SshPathNotAbsolute", path) { Subject = path };
+            : throw new EtcdTopologyException(EtcdError.SshPathNotAbsolute, path) { Subject = path };
     }
 
-    private string[] Existing(IReadOnlyList<string> named, string missingId)
+    private string[] Existing(IReadOnlyList<string> named, EtcdError missingId)
     {
         string[] paths = [.. named.Select(Expand)];
         string? missing = paths.FirstOrDefault(path => !environment.FileExists(path));

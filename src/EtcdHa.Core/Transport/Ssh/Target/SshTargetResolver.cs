@@ -96,7 +96,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             EtcdSshTarget hop = hops[i];
             if (i > 0 && hop.JumpHost is { Count: > 0 })
             {
-                throw new EtcdTopologyException("SshJumpHostNested", hop, hops[i - 1]) { Subject = hop };
+                throw new EtcdTopologyException(EtcdError.SshJumpHostNested, hop, hops[i - 1]) { Subject = hop };
             }
 
             EtcdSshTarget named = hop with { ConfigFile = hop.ConfigFile ?? own.ConfigFile, JumpHost = i == 0 ? hop.JumpHost : [] };
@@ -115,6 +115,6 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
     {
         string? fingerprint = SshHostKey.NormalizeFingerprint(text);
         string name = subject is EtcdMember member ? member.Name : string.Create(CultureInfo.InvariantCulture, $"{subject}");
-        return fingerprint ?? throw new EtcdTopologyException("SshFingerprintInvalid", text ?? "", name) { Subject = subject };
+        return fingerprint ?? throw new EtcdTopologyException(EtcdError.SshFingerprintInvalid, text ?? "", name) { Subject = subject };
     }
 }

@@ -67,7 +67,7 @@ public sealed class SshConnectionPoolTests
     public async Task A_host_that_failed_is_tried_again()
     {
         using SshConnectionLease lease = _leases.Take();
-        _connector.Failure = new EtcdSshException("SshHostUnreachable", "10.0.0.6:22", "no route");
+        _connector.Failure = new EtcdSshException(EtcdError.SshHostUnreachable, "10.0.0.6:22", "no route");
         await Assert.ThrowsAsync<EtcdSshException>(() => ConnectAsync(lease, Target));
         _connector.Failure = null;
         await UseAsync(lease);
@@ -106,7 +106,7 @@ public sealed class SshConnectionPoolTests
         ISshTransport one = await ConnectAsync(lease, Target);
         ISshTransport other = await ConnectAsync(lease, Target);
         Connection broken = _connector.Opened.Single();
-        broken.Answer = _ => throw new EtcdSshException("SshConnectionLost", "10.0.0.6");
+        broken.Answer = _ => throw new EtcdSshException(EtcdError.SshConnectionLost, "10.0.0.6");
         await Assert.ThrowsAsync<EtcdSshException>(() => one.ExecuteAsync("true", default, Token));
         await one.DisposeAsync();
         await one.DisposeAsync();
@@ -139,7 +139,7 @@ public sealed class SshConnectionPoolTests
     {
         using SshConnectionLease lease = _leases.Take();
         ISshTransport one = await ConnectAsync(lease, Target);
-        _connector.Opened.Single().Answer = _ => throw new EtcdSshException("SshChannelRefused", "10.0.0.6");
+        _connector.Opened.Single().Answer = _ => throw new EtcdSshException(EtcdError.SshChannelRefused, "10.0.0.6");
         await Assert.ThrowsAsync<EtcdSshException>(() => one.ExecuteAsync("true", default, Token));
         await one.DisposeAsync();
         _connector.Opened.Single().Answer = null;

@@ -196,7 +196,7 @@ public sealed class SshdLimitTests
             new FakeSshConnector(_ =>
             {
                 attempts++;
-                throw new EtcdSshException(errorId, "10.0.0.6:22", "", "", "") { Subject = subject == "10.0.0.6" ? target.ToString() : subject };
+                throw new EtcdSshException(Enum.Parse<EtcdError>(errorId), "10.0.0.6:22", "", "", "") { Subject = subject == "10.0.0.6" ? target.ToString() : subject };
             }),
             (_, _) => Task.CompletedTask);
 
