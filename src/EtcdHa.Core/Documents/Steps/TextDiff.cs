@@ -1,104 +1,44 @@
 using System.Globalization;
-using System.Text;
 using System.Text.RegularExpressions;
+using DiffPlex.Renderer;
 
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>The unified difference of two short texts, with three lines around each change. Values that look like secrets are
-/// hidden.</summary>
+/// <summary>The unified diff of two short texts, with three lines of context. Values that look like secrets are hidden.</summary>
 internal static partial class TextDiff
 {
-    private const int Context = 3;
+    // The time grows with the product of the lengths, and nobody reads such a diff.
+    private const int MaxLinePairs = 4_000_000;
 
-    // Beyond that many pairs of lines the table costs more than the difference tells.
-    private const int MostCells = 4_000_000;
-
-    /// <summary>The difference; empty when the texts are the same.</summary>
+    /// <summary>The hunks, without file headers; empty when the texts have the same lines.</summary>
     public static string Unified(string before, string after)
     {
-        string[] old = Lines(before);
-        string[] desired = Lines(after);
-        if ((long)old.Length * desired.Length > MostCells)
+        (string old, string desired) = (Normalize(before), Normalize(after));
+        (int oldLines, int desiredLines) = (old.AsSpan().Count('\n') + 1, desired.AsSpan().Count('\n') + 1);
+        if ((long)oldLines * desiredLines > MaxLinePairs)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"(too long to compare: {old.Length} lines, {desired.Length} lines wanted)");
+            return string.Create(CultureInfo.InvariantCulture, $"(too long to compare: {oldLines} lines, {desiredLines} lines desired)");
         }
 
-        Edit[] edits = [.. Edits(old, desired)];
-        var text = new StringBuilder();
-        foreach ((int start, int end) in Hunks(edits))
-        {
-            Edit[] hunk = edits[start..end];
-            int removed = hunk.Count(e => e.Sign != '+');
-            int added = hunk.Count(e => e.Sign != '-');
-            text.Append(CultureInfo.InvariantCulture,
-                $"@@ -{hunk[0].Old + (removed > 0 ? 1 : 0)},{removed} +{hunk[0].New + (added > 0 ? 1 : 0)},{added} @@\n");
-            foreach (Edit edit in hunk)
-            {
-                text.Append(edit.Sign).Append(WithoutSecret(edit.Line)).Append('\n');
-            }
-        }
-
-        return text.ToString();
+        string diff = UnidiffRenderer.GenerateUnidiff(old, desired, ignoreWhitespace: false);
+        return string.Concat(diff.Split(["\r\n", "\n"], StringSplitOptions.RemoveEmptyEntries).Skip(2)
+            .Select(line => line[0] == '@' ? $"{Header(line)}\n" : $"{line[0]}{WithoutSecret(line[1..])}\n"));
     }
 
-    private static string[] Lines(string text)
+    // diff(1) and patch(1) put an empty text at line 0, and DiffPlex puts it at line 1.
+    private static string Header(string line)
+        => line.Replace("-1,0 ", "-0,0 ", StringComparison.Ordinal).Replace("+1,0 ", "+0,0 ", StringComparison.Ordinal);
+
+    // DiffPlex would show the line end of the last line as one more line.
+    private static string Normalize(string text)
     {
-        string[] lines = text.Replace("\r\n", "\n", StringComparison.Ordinal).Split('\n');
-        return lines[^1].Length == 0 ? lines[..^1] : lines;
-    }
-
-    private static IEnumerable<Edit> Edits(string[] old, string[] desired)
-    {
-        // Length of the longest common subsequence of what is left from each pair of lines on.
-        int[,] common = new int[old.Length + 1, desired.Length + 1];
-        for (int i = old.Length - 1; i >= 0; i--)
-        {
-            for (int j = desired.Length - 1; j >= 0; j--)
-            {
-                common[i, j] = old[i] == desired[j] ? common[i + 1, j + 1] + 1 : Math.Max(common[i + 1, j], common[i, j + 1]);
-            }
-        }
-
-        int a = 0;
-        int b = 0;
-        while (a < old.Length || b < desired.Length)
-        {
-            if (a < old.Length && b < desired.Length && old[a] == desired[b])
-            {
-                yield return new Edit(' ', old[a], a++, b++);
-            }
-            else if (b == desired.Length || (a < old.Length && common[a + 1, b] >= common[a, b + 1]))
-            {
-                yield return new Edit('-', old[a], a++, b);
-            }
-            else
-            {
-                yield return new Edit('+', desired[b], a, b++);
-            }
-        }
-    }
-
-    private static IEnumerable<(int Start, int End)> Hunks(Edit[] edits)
-    {
-        int[] changed = [.. Enumerable.Range(0, edits.Length).Where(i => edits[i].Sign != ' ')];
-        for (int i = 0; i < changed.Length;)
-        {
-            int first = changed[i];
-            int last = first;
-            while (i < changed.Length && changed[i] - last <= 2 * Context)
-            {
-                last = changed[i++];
-            }
-
-            yield return (Math.Max(0, first - Context), Math.Min(edits.Length, last + Context + 1));
-        }
+        text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
+        return text.EndsWith('\n') ? text[..^1] : text;
     }
 
     // A kubeadm configuration made by hand may hold join tokens and keys; ours never does. The initialClusterToken is no secret.
     // So may a drop-in: a proxy's password, an environment variable, a header.
     private static string WithoutSecret(string line) => Assigned().Replace(Secret().Replace(line, "$1(hidden)"), "(hidden)");
-
-    private sealed record Edit(char Sign, string Line, int Old, int New);
 
     [GeneratedRegex(
         """^([\s-]*["']?(?!initialClusterToken)[A-Za-z]*(?:token|certificateKey|password|secret)["']?\s*:\s*)\S.*$""",
