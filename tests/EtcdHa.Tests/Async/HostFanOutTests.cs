@@ -79,6 +79,9 @@ public sealed class HostFanOutTests : IDisposable
         {
             int running = Interlocked.Increment(ref now);
             InterlockedMax(ref most, running);
+            await HangGuard.UntilAsync(() => Volatile.Read(ref most) >= 3);
+
+            // Gives a fourth host the chance to start.
             await Task.Delay(50, token);
             Interlocked.Decrement(ref now);
         }).RequireNoErrors();
@@ -92,11 +95,14 @@ public sealed class HostFanOutTests : IDisposable
     [Fact]
     public void An_early_end_cancels_the_hosts_still_at_work()
     {
-        int cancelled = 0;
+        (int started, int cancelled) = (0, 0);
         ScriptResult result = Run(["a", "b", "c"], 3, async (output, host, _, token) =>
         {
+            Interlocked.Increment(ref started);
             if (host == "a")
             {
+                // A host that has not started when the pipeline ends is never started, so it is not cancelled either.
+                await HangGuard.UntilAsync(() => Volatile.Read(ref started) == 3);
                 output.Write(host);
             }
 
@@ -131,16 +137,20 @@ public sealed class HostFanOutTests : IDisposable
     [Fact]
     public void A_host_that_reports_often_is_shown_ten_times_a_second_at_most()
     {
-        ScriptResult result = Run(["a"], 1, async (_, _, progress, token) =>
+        var clock = new SteppedClock();
+        ScriptResult result = Run((pipeline, _) =>
         {
+            using HostProgress.Child host = new HostProgress(pipeline, "Test", 1, clock).Start("a");
             for (int i = 0; i < 100; i++)
             {
-                progress.Report($"step {i}");
-                await Task.Delay(2, token);
+                clock.Milliseconds += 10;
+                host.Report($"step {i}");
             }
+
+            return Task.CompletedTask;
         });
         int shown = result.Progress.Count(p => p.Activity == "a" && p.RecordType == ProgressRecordType.Processing);
-        Assert.InRange(shown, 1, 50);
+        Assert.InRange(shown, 9, 11);
     }
 
     private static void InterlockedMax(ref int target, int value)
@@ -154,13 +164,23 @@ public sealed class HostFanOutTests : IDisposable
 
     private ScriptResult Run(
         string[] hosts, int throttleLimit, Func<HostOutput, string, IProgress<string>, CancellationToken, Task> work, string then = "")
-    {
-        var probe = new PumpProbe
-        {
-            Work = (pipeline, token) => HostFanOut.RunAsync(
+        => Run(
+            (pipeline, token) => HostFanOut.RunAsync(
                 pipeline, "Test", hosts, host => host, throttleLimit, (host, output, ct) => work(output, host, output.Progress, ct), token),
-        };
-        _session.Runspace.SessionStateProxy.SetVariable("probe", probe);
+            then);
+
+    private ScriptResult Run(Func<IPipeline, CancellationToken, Task> work, string then = "")
+    {
+        _session.Runspace.SessionStateProxy.SetVariable("probe", new PumpProbe { Work = work });
         return _session.Invoke("Invoke-Pump $probe" + then);
+    }
+
+    private sealed class SteppedClock : TimeProvider
+    {
+        public long Milliseconds { get; set; }
+
+        public override long TimestampFrequency => 1000;
+
+        public override long GetTimestamp() => Milliseconds;
     }
 }
