@@ -35,16 +35,18 @@ internal static class MemberStop
             throw refusal;
         }
 
-        await TakeManifestOutAsync(session, topology, member, now, cancellationToken);
+        await TakeManifestOutAsync(session, topology, member, now, mayBeCrashing: true, cancellationToken);
     }
 
     /// <summary>Moves the manifest to where <see cref="StartAsync"/> finds it, and waits until etcd has exited.</summary>
+    /// <param name="mayBeCrashing">True waits 3 s longer, because the kubelet may start a crashing etcd once more.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
     public static async Task TakeManifestOutAsync(
-        HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, CancellationToken cancellationToken)
+        HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, bool mayBeCrashing,
+        CancellationToken cancellationToken)
     {
         string stop = (now.Manifest is null ? "" : AsideScript.MakeRoom) + AsideScript.Stop(
-            MemberSteps.ManifestPath, now.Own, topology.DataDirectory, MemberRestart.EndTime, isForGood: true,
+            MemberSteps.ManifestPath, now.Own, topology.DataDirectory, MemberRestart.EndTime, isForGood: mayBeCrashing,
             keptAs: MemberSteps.StoppedManifestPath);
         await MemberRestart.EndAsync(session, topology, member, "stop etcd", stop, cancellationToken);
     }

@@ -47,6 +47,7 @@ internal sealed class QuorumGuard(
     TimeProvider clock)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
     private readonly HealthReasons _reasons = new(hosts);
@@ -246,25 +247,31 @@ internal sealed class QuorumGuard(
     /// do not retry. If the removal then fails, the member is started again.</summary>
     /// <param name="id">The member's ID, in hex.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the member was neither stopped nor removed.</exception>
     public async Task<ClusterView> RemoveAsync(EtcdMember member, string id, CancellationToken cancellationToken)
     {
-        var removal = new Disruption(EtcdQuorumStep.Remove, member);
-        bool wasStopped = await StopBeforeRemovalAsync(member, id, removal, cancellationToken);
+        (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, member));
+        if (!await StopBeforeRemovalAsync(member, id, removal, cancellationToken))
+        {
+            return await ChangeMembersAsync(change, removal, cancellationToken);
+        }
+
+        // The stopped member still counts for the quorum. So there is no second stability period, and the attempts end early.
+        QuorumGuardSettings prompt = settings with { Steady = TimeSpan.Zero, Health = StoppedVoterTime };
         try
         {
-            return await ChangeMembersAsync(new MemberRemoved(id), removal, cancellationToken);
+            return await new QuorumGuard(topology, hosts, health, prompt, log, clock).ChangeMembersAsync(
+                change, removal, cancellationToken);
         }
-        catch (EtcdClusterException) when (wasStopped)
+        catch (EtcdHaException)
         {
-            log.Warning($"{member} was stopped but could not be removed. Starting it again.");
+            log.Warning($"{member} was stopped, but its removal was not confirmed. Starting it again.");
             try
             {
                 await MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken);
             }
             catch (EtcdHaException e)
             {
-                log.Warning($"{member} did not start: {e.Message} Run Start-EtcdMember -Member {member}.");
+                log.Warning($"{member} is not healthy again: {e.Message} Run Get-EtcdMember to see its state.");
             }
 
             throw;
@@ -505,15 +512,25 @@ internal sealed class QuorumGuard(
         }
 
         (ClusterView view, _) = await WaitUntilSafeAsync(removal, cancellationToken);
-        if (!QuorumRule.CanStopBeforeRemoval(member, view))
+        string reason = "";
+        try
         {
-            log.Warning($"{member} cannot be stopped before it is removed. Requests that it is processing at that moment may fail.");
-            return false;
+            if (QuorumRule.CanStopBeforeRemoval(member, view))
+            {
+                HostSession session = await hosts.OpenAsync(member, cancellationToken);
+                await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
+                await MemberStop.TakeManifestOutAsync(
+                    session, topology, member, view.Hosts[member.Name], mayBeCrashing: false, cancellationToken);
+                return true;
+            }
+        }
+        catch (EtcdHaException e) when (e.Id is EtcdError.PeerCertificateExpired or EtcdError.EtcdStillRuns)
+        {
+            reason = " " + e.Message;
         }
 
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        await MemberStop.TakeManifestOutAsync(session, topology, member, view.Hosts[member.Name], cancellationToken);
-        return true;
+        log.Warning($"{member} is removed while it runs, so requests that it is processing may fail.{reason}");
+        return false;
     }
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.Pause);

@@ -35,9 +35,11 @@ internal static class QuorumRule
         };
     }
 
-    /// <summary>Whether the others keep the quorum while a member is stopped but not yet removed, and its kubelet can stop it.</summary>
+    /// <summary>Whether the others keep the quorum while a member is stopped but not yet removed, its kubelet can stop it, and
+    /// it could be started again.</summary>
     public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
-        => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data }
+        => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
+            && NextStartRule.Refusal(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
             && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == OthersServe;
 

@@ -166,20 +166,20 @@ internal sealed class ClusterMembership(
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>, <c>EtcdMemberServes</c>.</exception>
     public async Task<ClusterView> RemoveAsync(string id, bool onlyDead, CancellationToken cancellationToken)
     {
-        MemberId = id;
-        await LockAsync(cancellationToken);
-        await _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
-        events.Progress(Member, "Removing it from the cluster");
-        if (!onlyDead)
-        {
-            return await _quorumGuard.RemoveAsync(Member, id, cancellationToken);
-        }
-
+        await PrepareRemovalAsync(id, cancellationToken);
         return await _quorumGuard.ChangeMembersAsync(
             new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, Member), cancellationToken,
-            view => view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
+            view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
                 ? new EtcdClusterException(EtcdError.EtcdMemberServes, Member.Name) { Subject = back }
                 : null);
+    }
+
+    /// <summary>Removes a member that clients may still use, as <see cref="QuorumGuard.RemoveAsync"/> does. A repair does not use this,
+    /// because a member with wrong data must never be started again.</summary>
+    public async Task<ClusterView> RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
+    {
+        await PrepareRemovalAsync(id, cancellationToken);
+        return await _quorumGuard.RemoveAsync(Member, id, cancellationToken);
     }
 
     /// <summary>Clears the alarm CORRUPT once those that are left have the same data: with it no member is added.</summary>
@@ -277,6 +277,14 @@ internal sealed class ClusterMembership(
         void WarnNotUpdated(EtcdMember member, Exception error)
             => events.Warning(
                 $"{member}: its kubeadmcfg.yaml still names the old members ({error.Message}). Install-EtcdCluster mends it.");
+    }
+
+    private async Task PrepareRemovalAsync(string id, CancellationToken cancellationToken)
+    {
+        MemberId = id;
+        await LockAsync(cancellationToken);
+        await _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
+        events.Progress(Member, "Removing it from the cluster");
     }
 
     // A learner that never started has no name in the list. It is of no use, and no other could join beside it.

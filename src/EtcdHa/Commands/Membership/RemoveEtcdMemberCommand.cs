@@ -16,7 +16,8 @@ namespace EtcdHa.Commands;
 /// On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved
 /// aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</para>
 /// <para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no
-/// quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning.</para>
+/// quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted
+/// between the two steps, run it again, or run Start-EtcdMember.</para>
 /// <para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the
 /// key.</para>
 /// <para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</para>
@@ -97,7 +98,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
 
         async Task<ClusterView?> LeaveAsync(ClusterMembership membership)
         {
-            ClusterView view = await membership.RemoveAsync(id ?? "", onlyDead: false, cancellationToken);
+            ClusterView view = await membership.RemoveGracefullyAsync(id ?? "", cancellationToken);
             await membership.ClearHostAsync(isForGood: true, cancellationToken);
             if (hasCaKey)
             {

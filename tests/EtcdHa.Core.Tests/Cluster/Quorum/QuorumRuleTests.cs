@@ -252,11 +252,11 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void A_member_is_not_stopped_before_its_removal_unless_its_own_host_can_stop_it()
+    public void A_member_is_not_stopped_before_its_removal_unless_its_own_host_can_stop_it_and_start_it_again()
     {
         ClusterView view = View("SSS");
         HostEtcd own = Fit with { DataIds = new WalMetadata(0, 1) };
-        HostEtcd[] others = [Fit, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }];
+        HostEtcd[] others = [Fit, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }, own with { MissingMount = new("/var/lib/etcd", "/etc/fstab") }];
 
         Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
         Assert.All(others, host => Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], On(view, host))));

@@ -7,6 +7,8 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class MembershipTests(OwnClusters clusters)
 {
+    private const string KubeletPid = "$(systemctl show -p MainPID --value kubelet)";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     [LabFact]
@@ -42,11 +44,15 @@ public sealed class MembershipTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out _);
+
+        // The kubelet stops the member only after the other member has failed.
+        using IDisposable suspended = SuspendKubelet(hosts[2]);
         Task failure = Task.Run(
             () =>
             {
                 hosts[2].Root("until [ -e /etc/kubernetes/etcd.yaml.stopped ]; do sleep 0.05; done");
                 hosts[1].Root("rm /etc/kubernetes/manifests/etcd.yaml; kill -9 $(pgrep -x etcd)");
+                hosts[2].Root($"kill -CONT {KubeletPid}");
             },
             TestContext.Current.CancellationToken);
 
@@ -55,6 +61,20 @@ public sealed class MembershipTests(OwnClusters clusters)
         await failure;
         Assert.Contains(error, (string[])["QuorumNotKept", "EtcdMembersNotChanged"]);
         Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.Serving, TimeSpan.FromMinutes(1)));
+    }
+
+    [LabFact]
+    [Soak]
+    public void A_member_that_its_kubelet_does_not_stop_is_removed_while_it_runs()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using LabSession session = Begin(hosts, out _);
+        EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
+        using IDisposable suspended = SuspendKubelet(hosts[2]);
+
+        session.Run("$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience);
+
+        Assert.DoesNotContain("infra2", Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
     }
 
     [LabFact]
@@ -353,6 +373,9 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run(Alarms).RequireNoErrors().Output);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault again");
     }
+
+    // systemd still reports the unit as running.
+    private static IDisposable SuspendKubelet(LabHost host) => host.Plant($"kill -STOP {KubeletPid}", $"kill -CONT {KubeletPid}");
 
     private static string Id(LabSession session, string member)
         => session.Run($"($topology | Get-EtcdQuorum -StagingPath $staging).Members | Where-Object Name -EQ {member} | ForEach-Object Id").RequireNoErrors().Text();
