@@ -17242,7 +17242,7 @@
     </command:details>
     <maml:description>
       <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
-      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning.</maml:para>
+      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted between the two steps, run it again, or run Start-EtcdMember.</maml:para>
       <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
       <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
       <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>

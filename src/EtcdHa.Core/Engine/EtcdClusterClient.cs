@@ -83,8 +83,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
     }
 
-    /// <summary>The next question reads the certificates anew: they were replaced. Nobody asks meanwhile.</summary>
-    public void Forget()
+    public void ReloadCredentials()
     {
         _access?.Credentials.Dispose();
         _access = null;
@@ -92,7 +91,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
 
     public ValueTask DisposeAsync()
     {
-        Forget();
+        ReloadCredentials();
         _reading.Dispose();
         return ValueTask.CompletedTask;
     }

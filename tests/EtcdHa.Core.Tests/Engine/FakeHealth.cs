@@ -113,6 +113,10 @@ internal sealed record FakeHealth : IEtcdClusterClient
         Alarms = Alarms(),
         Error = isHealthy ? "" : "down",
     };
+
+    public void ReloadCredentials()
+    {
+    }
 }
 
 /// <summary>A clock on which one second passes with each health query, and no time passes otherwise.</summary>

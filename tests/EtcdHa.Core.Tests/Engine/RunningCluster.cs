@@ -101,13 +101,13 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     /// <summary>Renews as the cmdlet does; errors are in <see cref="Failures"/>.</summary>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(
-        TimeSpan? within = null, IReadOnlyList<string>? names = null, RenewalSettings? settings = null, int? only = null)
+        TimeSpan? within = null, IReadOnlyList<string>? names = null, int? only = null)
     {
         Failures.Clear();
         Warnings.Clear();
         List<EtcdCertificateRenewal> rows = [];
         await using ClusterHosts hosts = Connections();
-        using CertificateRenewal renewal = Renewal(hosts, settings);
+        using CertificateRenewal renewal = Renewal(hosts);
         RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
         EtcdMember[] members = [.. Topology.Members.Where((_, i) => only is null || i == only)];
         IReadOnlyList<MemberRenewal> found = await renewal.ObserveAsync(members, names ?? KubeadmCertificates.LeafNames, within, events, Token);
@@ -132,7 +132,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     public async Task RestartAsync()
     {
         await using ClusterHosts hosts = Connections();
-        var quorumGuard = new QuorumGuard(Topology, hosts, new FakeHealth(), new QuorumGuardSettings(), OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(Topology, hosts, new FakeHealth(), new OperationSettings(), OperationLog.Silent, TimeProvider.System);
         EtcdMember member = Topology.Members[0];
         await MemberRestart.RunAsync(quorumGuard, await hosts.OpenAsync(member, Token), Topology, member, Token);
     }
@@ -144,7 +144,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         await using ClusterHosts hosts = Connections();
         await using var health = new EtcdClusterClient(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
         hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Optimize-EtcdDatabase", DateTimeOffset.UtcNow).RunId));
-        var settings = new QuorumGuardSettings { Steady = TimeSpan.FromSeconds(1), Health = TimeSpan.FromSeconds(20) };
+        var settings = new OperationSettings { StabilityPeriod = TimeSpan.FromSeconds(1), HealthTimeout = TimeSpan.FromSeconds(20) };
         var quorumGuard = new QuorumGuard(Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
         await care(hosts, health, quorumGuard, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
     }
@@ -196,10 +196,8 @@ internal sealed class RunningCluster : IAsyncDisposable
         using CertificateRenewal renewal = Renewal(hosts);
         await using var health = new EtcdClusterClient(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
         hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificateAuthority", DateTimeOffset.UtcNow).RunId));
-        var quorumGuard = new QuorumGuard(Topology, hosts, health, new QuorumGuardSettings(), OperationLog.Silent, TimeProvider.System);
         RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
-        var rotation = new CaRotator(
-            Topology, StagingPath, hosts, health, quorumGuard, renewal, [], new RotationSettings(), events, rows.Add, TimeProvider.System)
+        var rotation = new CaRotator(new(Topology, StagingPath, hosts, health) { Events = events }, new(), renewal, [], rows.Add)
         {
             Record = record ?? (_ => Task.CompletedTask),
         };
@@ -230,9 +228,10 @@ internal sealed class RunningCluster : IAsyncDisposable
         }
     }
 
-    private CertificateRenewal Renewal(ClusterHosts hosts, RenewalSettings? settings = null) => new(
-        Topology, StagingPath, hosts, new ServedCertificates(new Connector(this), directFirst: true), Probe(),
-        settings ?? new RenewalSettings { HealthTime = TimeSpan.FromSeconds(60) }, new OperationLog(_ => { }, Warnings.Add), TimeProvider.System);
+    private CertificateRenewal Renewal(ClusterHosts hosts) => new(
+        new(Topology, StagingPath, hosts, new FakeHealth()) { Settings = new() { HealthTimeout = TimeSpan.FromSeconds(60) }, Events = new() { Warning = Warnings.Add } },
+        new ServedCertificates(new Connector(this), directFirst: true),
+        Probe());
 
     private ClusterHosts Connections() => new(
         new Connector(this),

@@ -69,18 +69,14 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public RunEvents Events => new() { HostFailed = (member, error) => Failures[member] = error };
 
-    private static RunSettings Settings { get; } = new()
+    private static OperationSettings Settings { get; } = new()
     {
         KubeletTimeout = TimeSpan.FromSeconds(2),
         HealthTimeout = TimeSpan.FromSeconds(1),
-        QuorumGuard = new QuorumGuardSettings
-        {
-            Health = TimeSpan.FromSeconds(1),
-            Steady = TimeSpan.Zero,
-            Restart = TimeSpan.FromSeconds(5),
-            Stop = TimeSpan.FromSeconds(5),
-            Pause = TimeSpan.FromMilliseconds(100),
-        },
+        StabilityPeriod = TimeSpan.Zero,
+        RestartTimeout = TimeSpan.FromSeconds(5),
+        StopTimeout = TimeSpan.FromSeconds(5),
+        PollInterval = TimeSpan.FromMilliseconds(100),
     };
 
     public static async Task<TestCluster> CreateAsync(int members = 1)
@@ -141,12 +137,17 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The members that plans are for; null: all.</summary>
     public IReadOnlyList<EtcdMember>? Chosen { get; set; }
 
+    /// <param name="hosts">The default is <see cref="Hosts"/>.</param>
+    /// <param name="health">The default is a healthy cluster.</param>
+    public ClusterContext Context(ClusterHosts? hosts = null, IEtcdClusterClient? health = null)
+        => new(Topology, StagingPath, hosts ?? Hosts, health ?? new FakeHealth()) { Events = Events };
+
     public PlanRequest Request(EtcdPlanSettings? settings = null) => new(Topology, Chosen ?? Topology.Members, StagingPath, settings ?? new());
 
     public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
     {
         await using ClusterHosts hosts = Connections();
-        return (await new ClusterPlanner(hosts, health ?? new FakeHealth(), 4, TimeProvider.System).PlanAsync(Request(settings), Events, TestContext.Current.CancellationToken)).Plan;
+        return (await new ClusterPlanner(Context(hosts, health)).PlanAsync(Request(settings), TestContext.Current.CancellationToken)).Plan;
     }
 
     public async Task<EtcdPlan> PlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
@@ -159,14 +160,13 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task<EtcdRun> RunAsync(EtcdPlan plan, IRunJournal? journal = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
     {
         await using ClusterHosts hosts = Connections();
-        var runner = new PlanRunner(
-            hosts,
-            new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(Topology), OperationLog.Silent),
-            journal,
-            health ?? new FakeHealth(),
-            Settings with { QuorumGuard = Settings.QuorumGuard with { MayLoseQuorum = mayLoseQuorum } },
-            TimeProvider.System);
-        return await runner.RunAsync(plan, Events, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
+        var runner = new PlanRunner(Context(hosts, health) with
+        {
+            Run = new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(Topology), OperationLog.Silent),
+            Journal = journal,
+            Settings = Settings with { MayLoseQuorum = mayLoseQuorum },
+        });
+        return await runner.RunAsync(plan, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
     }
 
     /// <summary>Runs a plan that may end with an exception.</summary>

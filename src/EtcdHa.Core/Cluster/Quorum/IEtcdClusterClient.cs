@@ -5,6 +5,9 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <summary>Talks to the members of a cluster, however they are reached.</summary>
 internal interface IEtcdClusterClient
 {
+    /// <summary>Makes the next request read the certificates again, after they were replaced. No request may be running.</summary>
+    void ReloadCredentials();
+
     /// <summary>Asks all members of a topology at the same time.</summary>
     /// <param name="topology">The topology; the same object in every call.</param>
     /// <returns>One row a member, in the topology's order; a member that does not answer is a row that says why.</returns>

@@ -9,45 +9,19 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>How long the quorum guard waits, and what it lets pass.</summary>
-internal sealed record QuorumGuardSettings
-{
-    /// <summary>True when the loss of the quorum was asked for by its own switch: then what can be waited for is, and no more.</summary>
-    public bool MayLoseQuorum { get; init; }
-
-    /// <summary>True on the way to etcd 3.6, which does not start with what clients of etcd 2 left: the data of a member of etcd 3.5
-    /// is looked through while it is stopped for another manifest.</summary>
-    public bool ChecksV2Store { get; init; }
-
-    /// <summary>Time a cluster has to allow a step, and to be right again after it.</summary>
-    public TimeSpan Health { get; init; } = TimeSpan.FromSeconds(120);
-
-    /// <summary>Time it must have been right before the next step.</summary>
-    public TimeSpan Steady { get; init; } = QuorumRule.Steady;
-
-    /// <summary>Time from a changed manifest to a new etcd process. The default is <see cref="Health"/>.</summary>
-    public TimeSpan Restart { get => field == TimeSpan.Zero ? Health : field; init; }
-
-    /// <summary>Time from a removed manifest to the exit of etcd: the kubelet rescans every 20 s, and gives the pod 30 s to stop.</summary>
-    public TimeSpan Stop { get; init; } = MemberRestart.EndTime;
-
-    /// <summary>Waiting longer than this is told: the command would seem to hang.</summary>
-    public static readonly TimeSpan Silent = TimeSpan.FromSeconds(10);
-
-    /// <summary>Between two looks.</summary>
-    public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(500);
-}
-
 /// <summary>
 /// The one door to a running etcd: whatever ends or restarts one passes here first, on a view made just before, and is proven here
 /// afterwards. One disturbance at a time, under the locks of the cluster's hosts.
 /// </summary>
 internal sealed class QuorumGuard(
-    EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, QuorumGuardSettings settings, OperationLog log,
+    EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
     TimeProvider clock)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
+
+    // A longer wait gets a warning, because the command would seem to hang.
+    private static readonly TimeSpan SilentTime = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
     private readonly HealthReasons _reasons = new(hosts);
@@ -213,7 +187,7 @@ internal sealed class QuorumGuard(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
     {
-        Poll poll = StartPoll(settings.Health);
+        Poll poll = StartPoll(settings.HealthTimeout);
         while (true)
         {
             ClusterView view = await _observer.ObserveAsync([], cancellationToken);
@@ -256,7 +230,7 @@ internal sealed class QuorumGuard(
         }
 
         // The stopped member still counts for the quorum. So there is no second stability period, and the attempts end early.
-        QuorumGuardSettings prompt = settings with { Steady = TimeSpan.Zero, Health = StoppedVoterTime };
+        OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
             return await new QuorumGuard(topology, hosts, health, prompt, log, clock).ChangeMembersAsync(
@@ -432,9 +406,9 @@ internal sealed class QuorumGuard(
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        TimeSpan steady = permit.CanServe ? TimeSpan.Zero : settings.Steady;
+        TimeSpan steady = permit.CanServe ? TimeSpan.Zero : settings.StabilityPeriod;
         (EtcdProcess? Process, long Since) seen = (null, 0);
-        Poll poll = StartPoll(settings.Health + steady);
+        Poll poll = StartPoll(settings.HealthTimeout + steady);
         while (true)
         {
             EtcdProcess? now = (await ObserveHostAsync(permit.Member, cancellationToken)).Own is [{ } own, ..] ? own : null;
@@ -447,7 +421,7 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw NotBack(permit.Member, settings.Health, said.Length > 0 ? said : "it does not keep running");
+                throw NotBack(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "it does not keep running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -458,13 +432,13 @@ internal sealed class QuorumGuard(
     private async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(
         Disruption disruption, CancellationToken cancellationToken)
     {
-        Poll poll = StartPoll(settings.Health + settings.Steady);
+        Poll poll = StartPoll(settings.HealthTimeout + settings.StabilityPeriod);
         (bool hasMoved, bool isReported) = (false, false);
         while (true)
         {
             ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
             disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
-            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.Steady);
+            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.StabilityPeriod);
             if (decision.IsAllowed)
             {
                 if (decision.Reason != EtcdQuorumReason.OthersServe
@@ -493,10 +467,10 @@ internal sealed class QuorumGuard(
                 log.Warning($"{names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
                 return (view, decision.Reason);
             }
-            else if (!isReported && poll.Elapsed >= QuorumGuardSettings.Silent)
+            else if (!isReported && poll.Elapsed >= SilentTime)
             {
                 isReported = true;
-                log.Warning($"{disruption.Names}: waiting up to {settings.Health.TotalSeconds:0} s, as {decision.Text}.");
+                log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, as {decision.Text}.");
             }
 
             await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
@@ -533,14 +507,14 @@ internal sealed class QuorumGuard(
         return false;
     }
 
-    private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.Pause);
+    private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
     // Most waits are short, so the first observations follow each other quickly.
-    private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.Pause ? settings.Pause / 4 : settings.Pause;
+    private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
     // Wake up as soon as the stability period ends.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
-        => settings.Steady - view.SteadyFor is { Ticks: > 0 } left && left < settings.Pause ? left : PauseOf(poll);
+        => settings.StabilityPeriod - view.SteadyFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
     // A loss of the quorum counts only when it lasts: an election takes a second or two. IsLost bounds this wait.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -552,7 +526,7 @@ internal sealed class QuorumGuard(
     // One observation may miss a busy member.
     private async Task<bool> ServesAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
-        Poll poll = StartPoll(settings.Steady);
+        Poll poll = StartPoll(settings.StabilityPeriod);
         while (!Works() && await poll.NextAsync(cancellationToken))
         {
             view = await _observer.ObserveAsync([], cancellationToken);
@@ -571,18 +545,18 @@ internal sealed class QuorumGuard(
         return now.Quorum.HasQuorum == true && now.Find(member) is not { Service: EtcdMemberService.NotServing };
     }
 
-    private bool IsLost(ClusterView view) => view.IsQuorumLost(settings.Steady) || view.IsNothingRunning;
+    private bool IsLost(ClusterView view) => view.IsQuorumLost(settings.StabilityPeriod) || view.IsNothingRunning;
 
     private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
     {
-        Poll poll = StartPoll(settings.Restart);
+        Poll poll = StartPoll(settings.RestartTimeout);
         while (await ObserveHostAsync(member, cancellationToken) is var now && (now.Own is not [{ } etcd] || before.Own.Any(etcd.IsSame)))
         {
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
                 string why = now.Own.Count > 0 ? "the kubelet did not restart it" : said.Length > 0 ? said : "the kubelet did not start it";
-                throw NotBack(member, settings.Restart, why);
+                throw NotBack(member, settings.RestartTimeout, why);
             }
 
             await BackOff.PollAsync(member, cancellationToken);
@@ -598,10 +572,10 @@ internal sealed class QuorumGuard(
     private async Task<ClusterView> AwaitServiceAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
-        TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.Steady;
+        TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
         HashSet<string> served =
             [.. before.Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
-        Poll poll = StartPoll(settings.Health + steady);
+        Poll poll = StartPoll(settings.HealthTimeout + steady);
         while (true)
         {
             ClusterView now = await _observer.ObserveAsync([], cancellationToken);
@@ -628,7 +602,7 @@ internal sealed class QuorumGuard(
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
                 string why = missing.Length == 0 ? "who leads changes all the time"
                     : await _reasons.OfAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
-                throw NotBack(member, settings.Health, why);
+                throw NotBack(member, settings.HealthTimeout, why);
             }
 
             if (missing.Any(m => m.Member?.Name == member.Name))
@@ -664,7 +638,7 @@ internal sealed class QuorumGuard(
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
 
         // The leader may be changing at this moment.
-        Poll poll = StartPoll(settings.Steady);
+        Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);

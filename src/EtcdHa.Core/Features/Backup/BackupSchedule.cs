@@ -7,7 +7,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>Has the hosts of a cluster take backups by themselves.</summary>
-internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, ClusterHosts hosts, int throttleLimit, RunEvents events)
+internal sealed class BackupSchedule(ClusterContext context)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
 
@@ -50,8 +50,8 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     public async Task<EtcdTopology> RegisterAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, CancellationToken cancellationToken)
     {
-        EtcdTopology recorded = Record(topology, schedule);
-        await RunNowAsync(await InstallAsync(recorded, members, events, cancellationToken), events, cancellationToken);
+        EtcdTopology recorded = Record(context.Topology, schedule);
+        await RunNowAsync(await InstallAsync(recorded, members, context.Events, cancellationToken), context.Events, cancellationToken);
         return recorded;
     }
 
@@ -59,30 +59,30 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     /// <returns>The topology afterwards.</returns>
     public async Task<EtcdTopology> UnregisterAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
-        var failures = new HostFailures(events);
-        await ParallelHosts.ForEachHostAsync(members, throttleLimit, failures.Events, async (member, token) =>
+        var failures = new HostFailures(context.Events);
+        await context.With(failures.Events).ForEachHostAsync(members, async (member, token) =>
         {
-            events.Progress(member, "Removing the timer");
-            HostSession session = await hosts.OpenAsync(member, token);
+            context.Events.Progress(member, "Removing the timer");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
             RemoteOutput answer = await session.ChangeAsync("remove the timer", BackupUnits.Remove, ShortTime, token);
             foreach (string path in answer.ThrowIfFailed().Answer.Values("removed"))
             {
-                events.Verbose($"{session.HostName}: {EtcdChange.Removed} {path}");
+                context.Events.Verbose($"{session.HostName}: {EtcdChange.Removed} {path}");
             }
         }, cancellationToken);
-        if (topology.BackupSchedule is null)
+        if (context.Topology.BackupSchedule is null)
         {
-            return topology;
+            return context.Topology;
         }
 
-        if (failures.Count == 0 && members.Count == topology.Members.Count)
+        if (failures.Count == 0 && members.Count == context.Topology.Members.Count)
         {
-            return Record(topology, null);
+            return Record(context.Topology, null);
         }
 
-        events.Warning("The topology keeps its backup schedule, because some hosts still have the timer. "
+        context.Events.Warning("The topology keeps its backup schedule, because some hosts still have the timer. "
             + "Run Unregister-EtcdBackupSchedule again.");
-        return topology;
+        return context.Topology;
     }
 
     /// <summary>Records the schedule of timers that were registered before topologies had a schedule.</summary>
@@ -96,7 +96,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
         }
 
         ScheduledBackups?[] found = await Task.WhenAll(
-            members.Select(m => hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
+            members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
 
         // If the hosts differ, take the schedule that deletes the fewest backups.
         EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsOn == true).Select(host => host!.Settings)
@@ -119,7 +119,7 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
 
         // Only the leader's host takes backups, so the recent ones may be on the host that left.
         using var patience = new CancellationTokenSource(QueryTime);
-        EtcdBackupSchedule status = await ObserveAsync(current, hosts, TimeProvider.System, cancellationToken, patience.Token);
+        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, TimeProvider.System, cancellationToken, patience.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
             EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];
@@ -133,25 +133,25 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     public Task TakeFirstBackupAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => RunNowAsync(members, FailuresAsWarnings, cancellationToken);
 
-    private RunEvents FailuresAsWarnings => events with
+    private RunEvents FailuresAsWarnings => context.Events with
     {
-        HostFailed = (member, error) => events.Warning(
+        HostFailed = (member, error) => context.Events.Warning(
             $"The backup schedule could not be applied to {member}: {error.Message} Run Register-EtcdBackupSchedule to apply it."),
     };
 
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)
-        => TopologyRecorder.Record(current, stagingPath, copy => copy with { BackupSchedule = schedule }, events.Warning);
+        => TopologyRecorder.Record(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
 
     // Returns the members whose hosts changed.
     private async Task<IReadOnlyList<EtcdMember>> InstallAsync(
         EtcdTopology current, IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> changed = [];
-        var tools = new StepTools(new OperationLog(events.Verbose, events.Warning));
-        await ParallelHosts.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
+        var tools = new StepTools(context.Log);
+        await context.With(reported).ForEachHostAsync(members, async (member, token) =>
         {
-            events.Progress(member, "Installing the backup timer");
-            HostSession session = await hosts.OpenAsync(member, token);
+            context.Events.Progress(member, "Installing the backup timer");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
             if (await BackupTimerInstaller.InstallAsync(session, current, member, current.BackupSchedule!, tools, token))
             {
                 changed.Add(member);
@@ -164,20 +164,20 @@ internal sealed class BackupSchedule(EtcdTopology topology, string stagingPath, 
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
-        await ParallelHosts.ForEachHostAsync(members, throttleLimit, reported, async (member, token) =>
+        await context.With(reported).ForEachHostAsync(members, async (member, token) =>
         {
             if ((await RunAsync(member, BackupUnits.RunOnLeader, token)).Answer.Value("ran") is null)
             {
                 followers.Add(member);
             }
         }, cancellationToken);
-        await ParallelHosts.ForEachHostAsync(
-            followers, throttleLimit, reported, (member, token) => RunAsync(member, BackupUnits.Run, token), cancellationToken);
+        await context.With(reported).ForEachHostAsync(
+            followers, (member, token) => RunAsync(member, BackupUnits.Run, token), cancellationToken);
 
         async Task<RemoteOutput> RunAsync(EtcdMember member, string script, CancellationToken token)
         {
-            events.Progress(member, "Taking the first backup");
-            HostSession session = await hosts.OpenAsync(member, token);
+            context.Events.Progress(member, "Taking the first backup");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
             return (await session.RunAsync("take the first backup", script, BackupTime, token)).ThrowIfFailed();
         }
     }

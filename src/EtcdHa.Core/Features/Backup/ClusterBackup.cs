@@ -16,9 +16,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>Takes a backup of a running cluster: its data, proven, and what it can be built from again. Changes nothing on the
 /// hosts.</summary>
 /// <param name="sources">The members whose data may be taken.</param>
-internal sealed class ClusterBackup(
-    EtcdTopology topology, IReadOnlyList<EtcdMember> sources, ClusterHosts hosts, IEtcdClusterClient health, int throttleLimit,
-    RunEvents events, TimeProvider clock)
+internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
@@ -34,7 +32,7 @@ internal sealed class ClusterBackup(
             RequireFree(new BackupFiles(path));
         }
 
-        ClusterView view = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
+        ClusterView view = await context.ObserveAsync([], cancellationToken);
         EtcdQuorumMember[] order = Order(view);
         return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
     }
@@ -49,10 +47,10 @@ internal sealed class ClusterBackup(
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
     {
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
-        await ParallelHosts.ForEachHostAsync(sources, throttleLimit, events, async (member, token) =>
+        await context.ForEachHostAsync(sources, async (member, token) =>
         {
-            HostSession session = await hosts.OpenAsync(member, token);
-            found.Add((member, await session.QueryAsync(ScheduledBackups.Query(topology, member), token)));
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
         // A time may come from a clock that was wrong, or from a member that the others had left behind: a cluster's latest data has the
@@ -67,11 +65,11 @@ internal sealed class ClusterBackup(
         ];
         if (newest.Length == 0)
         {
-            throw new EtcdClusterException(EtcdError.EtcdScheduledBackupMissing, string.Join(", ", sources)) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdScheduledBackupMissing, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
         // After a restore by hand revisions begin anew: the last backup comes in any case.
-        DateTimeOffset soon = clock.GetUtcNow().AddHours(1);
+        DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
         IReadOnlyList<EtcdBackup> there = Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [];
@@ -92,14 +90,15 @@ internal sealed class ClusterBackup(
 
             if (there.FirstOrDefault(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b)) is { } known)
             {
-                events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
+                context.Events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
                 Report(known);
                 continue;
             }
 
             if (current is not null && backup.ClusterId != current)
             {
-                events.Warning($"{backup.Path} of {member} has the data of another cluster, {backup.ClusterId}. What lies beside it here "
+                context.Events.Warning(
+                    $"{backup.Path} of {member} has the data of another cluster, {backup.ClusterId}. What lies beside it here "
                     + $"is of the one that its host has now, {current}.");
             }
 
@@ -111,7 +110,7 @@ internal sealed class ClusterBackup(
             }
             catch (EtcdHaException e) when (e is not EtcdStagingException)
             {
-                events.HostFailed(member, e);
+                context.Events.HostFailed(member, e);
                 continue;
             }
 
@@ -126,14 +125,14 @@ internal sealed class ClusterBackup(
     {
         try
         {
-            return await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
+            return await context.ObserveAsync([], cancellationToken);
         }
         catch (EtcdCertificateException e)
         {
-            events.Warning(e.Message);
+            context.Events.Warning(e.Message);
             return new ClusterView
             {
-                Quorum = new EtcdQuorum { Topology = topology, Members = [], IsListKnown = false },
+                Quorum = new EtcdQuorum { Topology = context.Topology, Members = [], IsListKnown = false },
                 Hosts = new Dictionary<string, HostEtcd>(),
             };
         }
@@ -189,12 +188,12 @@ internal sealed class ClusterBackup(
         if (able.Length == 0)
         {
             string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("it does not answer"));
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, string.Join(", ", sources), why) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
         }
 
         foreach (string alarm in view.Alarms)
         {
-            events.Warning($"The alarm {alarm} is raised. It is in the backup too, and so in a cluster that is restored from it.");
+            context.Events.Warning($"The alarm {alarm} is raised. It is in the backup too, and so in a cluster that is restored from it.");
         }
 
         return able;
@@ -207,17 +206,18 @@ internal sealed class ClusterBackup(
         for (int i = 0; ; i++)
         {
             EtcdMember member = order[i].Member!;
-            DateTimeOffset time = clock.GetUtcNow();
+            DateTimeOffset time = context.Clock.GetUtcNow();
             if (order[i].Service != EtcdMemberService.Serving)
             {
-                events.Warning($"{member} has no quorum behind it: its data is old where the others went on without it.");
+                context.Events.Warning($"{member} has no quorum behind it: its data is old where the others went on without it.");
             }
 
             try
             {
-                void Report(long came, long all) => events.Progress(
+                void Report(long came, long all) => context.Events.Progress(
                     member, came < all ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(all)}" : "Checking the snapshot");
-                EtcdSnapshot saved = await SnapshotDownload.SaveAsync(health, topology, member, path, Report, cancellationToken);
+                EtcdSnapshot saved = await SnapshotDownload.SaveAsync(
+                    context.Etcd, context.Topology, member, path, Report, cancellationToken);
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.LiveProof == EtcdSnapshotProof.Different;
 
@@ -235,7 +235,7 @@ internal sealed class ClusterBackup(
             }
             catch (Exception e) when (e is EtcdClusterException or EtcdSshException && i + 1 < order.Length)
             {
-                events.Warning($"{e.Message} {order[i + 1].Member} is asked.");
+                context.Events.Warning($"{e.Message} {order[i + 1].Member} is asked.");
             }
         }
     }
@@ -244,11 +244,11 @@ internal sealed class ClusterBackup(
         ClusterView view, EtcdMember member, ScheduledBackup backup, string folder, CancellationToken cancellationToken)
     {
         string path = Path.Combine(folder, SnapshotName);
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         RemoteFile source = await RemoteFile.OfAsync(session, backup.Path, cancellationToken);
-        void Report(long came) => events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
+        void Report(long came) => context.Events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
         await SnapshotFile.WriteAsync(path, file => source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);
-        events.Progress(member, "Checking the snapshot");
+        context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
             : throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, member, "it does not have the checksum that it has there");
@@ -257,15 +257,16 @@ internal sealed class ClusterBackup(
     private async Task<EtcdSnapshot> CheckAsync(
         ClusterView view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
     {
-        EtcdSnapshot snapshot = await SnapshotVerifier.CompareAsync(health, view, read, events.Warning, cancellationToken);
+        EtcdSnapshot snapshot = await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
         if (snapshot.LiveProof == EtcdSnapshotProof.Different)
         {
-            events.Warning($"Members do not have the data of {member}, or not the same: a backup of it does not count as verified.");
+            context.Events.Warning(
+                $"Members do not have the data of {member}, or not the same: a backup of it does not count as verified.");
         }
 
         if (snapshot.Findings is [{ } damage, ..])
         {
-            events.Warning($"The data of {member} is damaged: {damage}.");
+            context.Events.Warning($"The data of {member} is damaged: {damage}.");
         }
 
         return snapshot;
@@ -274,26 +275,26 @@ internal sealed class ClusterBackup(
     private EtcdBackup Backup(EtcdMember source, DateTimeOffset time, string? clusterId, EtcdSnapshot snapshot) => new()
     {
         Path = SnapshotName,
-        Cluster = topology.ToString(),
+        Cluster = context.Topology.ToString(),
         ClusterId = clusterId,
         Time = time,
         Source = source.Name,
         Snapshot = snapshot with { Path = SnapshotName },
-        Topology = topology,
+        Topology = context.Topology,
     };
 
     // A host that is down must not keep the data from being saved.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        string authorityPath = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
+        string authorityPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
-        RunEvents told = events with
+        RunEvents told = context.Events with
         {
-            HostFailed = (member, error) => events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
+            HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
         };
-        await ParallelHosts.ForEachHostAsync(topology.Members, throttleLimit, told, async (member, token) =>
+        await context.With(told).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
-            HostSession session = await hosts.OpenAsync(member, token);
+            HostSession session = await context.Hosts.OpenAsync(member, token);
             HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, authorityPath]);
             HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query], token);
             if (answer.Of(texts).TryGetValue(authorityPath, out string? ca))

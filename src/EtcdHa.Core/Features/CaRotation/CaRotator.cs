@@ -9,7 +9,6 @@ using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
@@ -17,23 +16,27 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// Gives a running cluster another CA without an outage, in three passes. Each does what is not done yet, by the staging folder and by what
 /// the members themselves do with clients of both CAs, and is proven before the next one begins.
 /// </summary>
-/// <param name="health">Tells the quorum guard how the cluster is; it must read the CAs anew when they change.</param>
 /// <param name="renewal">Renews leaf certificates with the staging folder's CA.</param>
 /// <param name="clients">The control plane's hosts.</param>
 /// <param name="updated">Told of each member that a pass is done with.</param>
 internal sealed class CaRotator(
-    EtcdTopology topology, string stagingPath, ClusterHosts hosts, EtcdClusterClient health, QuorumGuard quorumGuard,
-    CertificateRenewal renewal,
-    IReadOnlyList<ClientRenewal> clients, RotationSettings settings, RunEvents events, Action<EtcdAuthorityUpdate> updated,
-    TimeProvider clock)
+    ClusterContext context, RotationRequest request, CertificateRenewal renewal, IReadOnlyList<ClientRenewal> clients,
+    Action<EtcdAuthorityUpdate> updated)
 {
-    private readonly StagingFolder _folder = new(stagingPath);
-    private readonly StagedRotation _rotation = new(new StagingFolder(stagingPath), settings.IsRollback);
-    private readonly HostFailures _failures = new(events);
-    private readonly OldCaKey _oldKey = new(topology);
+    // The time that the cluster has to be healthy before a rotation starts.
+    private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
+
+    // The time that a member has, once it is healthy again, to accept and reject the expected clients.
+    private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
+    private readonly StagingFolder _folder = new(context.StagingPath);
+    private readonly StagedRotation _rotation = new(context.Staging, request.IsRollback);
+    private readonly HostFailures _failures = new(context.Events);
+    private readonly OldCaKey _oldKey = new(context.Topology);
     private readonly RotationFiles _files = new(
-        topology, new StagingFolder(stagingPath), new StagedRotation(new StagingFolder(stagingPath), settings.IsRollback),
-        new OperationLog(events.Verbose, events.Warning));
+        context.Topology, context.Staging, new StagedRotation(context.Staging, request.IsRollback),
+        context.Log);
 
     private bool _isCaExpired;
 
@@ -44,15 +47,15 @@ internal sealed class CaRotator(
     public Func<CancellationToken, Task> Record { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>The API servers on the control plane hosts.</summary>
-    public RotationApiServers ApiServers { get; init; } = new([], TimeSpan.Zero, events, clock);
+    public RotationApiServers ApiServers { get; init; } = new([], TimeSpan.Zero, context.Events, context.Clock);
 
     // An API server must know a CA before that CA signs. During a rollback, all API servers trust the old CA unless it was dropped.
     private bool IsApiServerRestartPending
-        => _rotation.Begun is null or EtcdAuthorityPass.Trust && (!settings.IsRollback || _rotation.WasOldDropped);
+        => _rotation.Begun is null or EtcdAuthorityPass.Trust && (!request.IsRollback || _rotation.WasOldDropped);
 
     // An interrupted replacement of an expired CA resumes as the last pass. Its API servers may still trust only the expired CA.
     private bool IsExpiredCaBeingDropped => _rotation.Begun == EtcdAuthorityPass.Drop
-        && CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < clock.GetUtcNow();
+        && CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow();
 
     /// <summary>Whether these passes restart the API servers. Call <see cref="IsCaExpiredAsync"/> first.</summary>
     public bool RestartsApiServers(IEnumerable<EtcdAuthorityPass> passes)
@@ -66,7 +69,7 @@ internal sealed class CaRotator(
     {
         foreach ((string doing, Func<CancellationToken, Task> doAsync) in _isCaExpired ? PhasesAfterEnd : passes.SelectMany(PhasesOf))
         {
-            events.Progress(null, doing);
+            context.Events.Progress(null, doing);
             await doAsync(cancellationToken);
             if (_failures.Count > 0)
             {
@@ -81,7 +84,7 @@ internal sealed class CaRotator(
     /// members are given another CA at once, and restart together.</summary>
     public async Task<bool> IsCaExpiredAsync(CancellationToken cancellationToken)
     {
-        if (settings.IsRollback || (await health.CheckAsync(topology, cancellationToken)).Any(row => row.HasQuorum == true))
+        if (request.IsRollback || (await context.Etcd.CheckAsync(context.Topology, cancellationToken)).Any(row => row.HasQuorum == true))
         {
             return false;
         }
@@ -89,7 +92,7 @@ internal sealed class CaRotator(
         // By the hosts' clocks: were it this machine's that is wrong, all would be well.
         var ended = new ConcurrentBag<bool>();
         await ForEachAsync(async (_, session, token) => ended.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
-        return _isCaExpired = ended.Count == topology.Members.Count && ended.All(has => has);
+        return _isCaExpired = ended.Count == context.Topology.Members.Count && ended.All(has => has);
     }
 
     /// <summary>Who is connected to the members and neither one of them nor known, with the members' names.</summary>
@@ -101,7 +104,7 @@ internal sealed class CaRotator(
             async (member, session, token) =>
             {
                 IPAddress own = IPAddress.Parse(member.Address);
-                HostQuery<IReadOnlyList<IPAddress>> connected = ClientConnections.Query(member.EffectiveClientPort(topology));
+                HostQuery<IReadOnlyList<IPAddress>> connected = ClientConnections.Query(member.EffectiveClientPort(context.Topology));
                 HostQuery<bool> apiServer = ProcessStart.IsRunning(ProcessStart.ApiServer);
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
@@ -114,17 +117,17 @@ internal sealed class CaRotator(
                 }
 
                 // One beside a member reaches it from the member's own address.
-                if (!settings.KnownClients.Contains(own) && clients.All(c => c.Session.HostName != session.HostName)
+                if (!request.KnownClients.Contains(own) && clients.All(c => c.Session.HostName != session.HostName)
                     && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
                 }
             },
             cancellationToken);
-        HashSet<IPAddress> known = [.. settings.KnownClients, .. ClientConnections.OwnAddresses()];
+        HashSet<IPAddress> known = [.. request.KnownClients, .. ClientConnections.OwnAddresses()];
         foreach (ClientRenewal client in clients)
         {
-            known.UnionWith(await client.Session.QueryAsync(ClientConnections.OwnQuery(topology.ClientPort), cancellationToken));
+            known.UnionWith(await client.Session.QueryAsync(ClientConnections.OwnQuery(context.Topology.ClientPort), cancellationToken));
         }
 
         return
@@ -211,15 +214,15 @@ internal sealed class CaRotator(
             await Save(cancellationToken);
         }
 
-        EtcdTopology desired = topology with { KeyAlgorithm = settings.KeyAlgorithm ?? topology.KeyAlgorithm };
+        EtcdTopology desired = context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm };
         await Record(cancellationToken);
-        await _rotation.BeginAsync(desired, clock.GetUtcNow(), cancellationToken);
+        await _rotation.BeginAsync(desired, context.Clock.GetUtcNow(), cancellationToken);
     }
 
     // Nobody gets through to the members: what is new is proven once they are restarted.
     private async Task ReplaceAsync(CancellationToken cancellationToken)
     {
-        _rotation.Enter(EtcdAuthorityPass.Drop, topology);
+        _rotation.Enter(EtcdAuthorityPass.Drop, context.Topology);
         await ForEachAsync(_files.PlaceAsync, cancellationToken);
         IReadOnlyList<MemberRenewal> found = _failures.Count == 0 ? await ObserveAsync(cancellationToken) : [];
         if (_failures.Count == 0)
@@ -233,11 +236,12 @@ internal sealed class CaRotator(
     private async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
         // An election or a busy member is no reason to refuse.
-        ClusterView view = await new Poll(clock, settings.HealthyTimeout, settings.Pause).UntilAsync(
-            () => quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
+        ClusterView view = await context.StartPoll(HealthyTimeout).UntilAsync(
+            () => _quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
         if (view.Quorum.Problems is { Count: > 0 } problems)
         {
-            throw new EtcdClusterException(EtcdError.ClusterNotRight, topology, string.Join("; ", problems)) { Subject = topology };
+            throw new EtcdClusterException(
+                EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems)) { Subject = context.Topology };
         }
     }
 
@@ -248,13 +252,13 @@ internal sealed class CaRotator(
         await ForEachAsync(
             async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.OfMember, token),
             cancellationToken);
-        string cas = string.Concat(topology.Members.SelectMany(m => Pem.Certificates(trusted.GetValueOrDefault(m.Name, "")))
+        string cas = string.Concat(context.Topology.Members.SelectMany(m => Pem.Certificates(trusted.GetValueOrDefault(m.Name, "")))
             .Select(der => Pem.Write(Pem.Certificate, der)).Distinct());
         if (_failures.Count == 0 && cas.Length > 0)
         {
-            events.Warning(
-                $"The staging folder {stagingPath} has no CA. The members' certificates go on working without it until they end; the CA's "
-                + "certificate was taken from the hosts, and its key is not needed for a new CA to take its place.");
+            context.Events.Warning(
+                $"The staging folder {context.StagingPath} has no CA. The members' certificates go on working without it until they "
+                + "end; the CA's certificate was taken from the hosts, and its key is not needed for a new CA to take its place.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
     }
@@ -268,8 +272,8 @@ internal sealed class CaRotator(
             return;
         }
 
-        _rotation.Enter(pass, topology);
-        health.Forget();
+        _rotation.Enter(pass, context.Topology);
+        context.Etcd.ReloadCredentials();
         using RotationVerifier verification = Verifier(pass);
         var open = new ConcurrentBag<EtcdMember>();
         var done = new ConcurrentBag<EtcdAuthorityUpdate>();
@@ -296,15 +300,15 @@ internal sealed class CaRotator(
             return;
         }
 
-        await quorumGuard.RollAsync(
-            [.. topology.Members.Where(open.Contains)],
+        await _quorumGuard.RollAsync(
+            [.. context.Topology.Members.Where(open.Contains)],
             async (member, token) =>
             {
-                events.Progress(member, "Placing the CA and restarting etcd");
-                HostSession session = await hosts.OpenAsync(member, token);
+                context.Events.Progress(member, "Placing the CA and restarting etcd");
+                HostSession session = await context.Hosts.OpenAsync(member, token);
                 EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
-                EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, topology, member, token);
-                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, settings.VerificationTimeout, token);
+                EtcdMemberRestart restart = await MemberRestart.RunAsync(_quorumGuard, session, context.Topology, member, token);
+                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
                 updated(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
             },
             _failures.Events.HostFailed,
@@ -321,20 +325,20 @@ internal sealed class CaRotator(
             return;
         }
 
-        if (settings.IsRollback && !_rotation.HasOldKey)
+        if (request.IsRollback && !_rotation.HasOldKey)
         {
             await ForEachAsync(
                 async (_, session, token) =>
                 {
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
-                        events.Warning($"{session.HostName} has the old CA's key, which the way back needs, as {_oldKey.Path}.");
+                        context.Events.Warning($"{session.HostName} has the old CA's key, which the way back needs, as {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);
         }
 
-        _rotation.RequireKey(topology);
+        _rotation.RequireKey(context.Topology);
     }
 
     // Once the second pass is begun, the key that a host has may be the new one.
@@ -371,7 +375,8 @@ internal sealed class CaRotator(
             }
 
             // A member's host has the client certificate that was made for it; elsewhere the first one's is as good.
-            EtcdMember member = topology.Members.FirstOrDefault(m => hosts.NameOf(m) == host) ?? topology.Members[0];
+            EtcdMember member = context.Topology.Members.FirstOrDefault(m => context.Hosts.NameOf(m) == host)
+                ?? context.Topology.Members[0];
             (_, IReadOnlyList<EtcdEndpointHealth> answers) =
                 await client.RenewAsync(member, cancellationToken, replaceAuthority: true);
             client.RequireServed(answers);
@@ -381,8 +386,8 @@ internal sealed class CaRotator(
     // A host that has the CA's key gets the new one. For etcd the order of the CAs means nothing.
     private async Task SignAsync(CancellationToken cancellationToken)
     {
-        _rotation.Enter(EtcdAuthorityPass.Leaves, topology);
-        health.Forget();
+        _rotation.Enter(EtcdAuthorityPass.Leaves, context.Topology);
+        context.Etcd.ReloadCredentials();
         await ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
@@ -416,7 +421,7 @@ internal sealed class CaRotator(
                         Action = "Renew certificate", Target = r.Path, Change = r.Status, Reason = "signed by the old CA",
                     }),
                 ];
-                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, settings.VerificationTimeout, token);
+                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
                 done.Add(Row(EtcdAuthorityPass.Leaves, session, member, steps, seen));
             },
             cancellationToken);
@@ -427,10 +432,10 @@ internal sealed class CaRotator(
     // On the way back all have what they need until the new CA is dropped, unless the old one was before.
     private async Task RequireKnownClientsAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
     {
-        bool mayCutOff = !settings.IsRollback || pass == EtcdAuthorityPass.Drop || _rotation.WasOldDropped;
+        bool mayCutOff = !request.IsRollback || pass == EtcdAuthorityPass.Drop || _rotation.WasOldDropped;
         if (mayCutOff && await UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
         {
-            throw new EtcdClusterException(EtcdError.ClientsUnknown, topology, string.Join(", ", unknown));
+            throw new EtcdClusterException(EtcdError.ClientsUnknown, context.Topology, string.Join(", ", unknown));
         }
     }
 
@@ -445,10 +450,10 @@ internal sealed class CaRotator(
     }
 
     private Task<IReadOnlyList<MemberRenewal>> ObserveAsync(CancellationToken cancellationToken) => renewal.ObserveAsync(
-        topology.Members, KubeadmCertificates.LeafNames, null, _failures.Events, cancellationToken, mustSign: false);
+        context.Topology.Members, KubeadmCertificates.LeafNames, null, _failures.Events, cancellationToken, mustSign: false);
 
     private async Task CompareDataAsync(CancellationToken cancellationToken) => await DataComparison.CheckOfOneVersionAsync(
-        health, await quorumGuard.ObserveAsync([], cancellationToken), events.Warning, cancellationToken);
+        context.Etcd, await _quorumGuard.ObserveAsync([], cancellationToken), context.Events.Warning, cancellationToken);
 
     private async Task ForgetAsync(CancellationToken cancellationToken)
     {
@@ -476,19 +481,19 @@ internal sealed class CaRotator(
         }
     }
 
-    private RotationVerifier Verifier(EtcdAuthorityPass pass) => new(pass, topology, _rotation, hosts, settings, clock);
+    private RotationVerifier Verifier(EtcdAuthorityPass pass) => new(context, pass, _rotation);
 
     // In the topology's order.
     private void Report(IReadOnlyCollection<EtcdAuthorityUpdate> done)
-        => topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(updated);
+        => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(updated);
 
     private EtcdAuthorityUpdate Row(
         EtcdAuthorityPass pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
         IReadOnlyList<EtcdAuthorityProbe> probes) => new()
         {
-            Topology = topology,
+            Topology = context.Topology,
             Member = member,
-            StagingPath = stagingPath,
+            StagingPath = context.StagingPath,
             HostName = session.HostName,
             Pass = pass,
             Status = ChangeSummary.Of(steps),
@@ -498,7 +503,7 @@ internal sealed class CaRotator(
         };
 
     private Task ForEachAsync(Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)
-        => ParallelHosts.ForEachHostAsync(
-            topology.Members, settings.ThrottleLimit, _failures.Events,
-            async (member, token) => await work(member, await hosts.OpenAsync(member, token), token), cancellationToken);
+        => context.With(_failures.Events).ForEachHostAsync(
+            context.Topology.Members,
+            async (member, token) => await work(member, await context.Hosts.OpenAsync(member, token), token), cancellationToken);
 }

@@ -1,16 +1,15 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>Tries whether members do with clients of the two CAs what they should after a pass of a rotation.</summary>
-internal sealed class RotationVerifier(
-    EtcdAuthorityPass pass, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts, RotationSettings settings,
-    TimeProvider clock) : IDisposable
+internal sealed class RotationVerifier(ClusterContext context, EtcdAuthorityPass pass, StagedRotation rotation) : IDisposable
 {
-    private readonly CaProbes _probes = Probes(pass, topology, rotation, hosts);
+    private readonly CaProbes _probes = Probes(pass, context.Topology, rotation, context.Hosts);
 
     /// <summary>False when clients of one CA cannot be tried, as its key is not here: whom a member turns away is not seen then.</summary>
     public bool CanProbeBothCas => _probes.AreBoth;
@@ -36,7 +35,7 @@ internal sealed class RotationVerifier(
     /// <exception cref="EtcdClusterException"><c>AuthorityNotProven</c>.</exception>
     public async Task<IReadOnlyList<EtcdAuthorityProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
     {
-        (IReadOnlyList<EtcdAuthorityProbe> probes, string? wrong) = await new Poll(clock, time, settings.Pause).UntilAsync(
+        (IReadOnlyList<EtcdAuthorityProbe> probes, string? wrong) = await context.StartPoll(time).UntilAsync(
             () => TryAsync(member, cancellationToken), result => result.Wrong is null, cancellationToken);
         return wrong is null ? probes : throw new EtcdClusterException(EtcdError.AuthorityNotProven, member, wrong);
     }

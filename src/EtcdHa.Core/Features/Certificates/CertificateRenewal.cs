@@ -19,19 +19,24 @@ namespace EtcdHa.Core.Features.Certificates;
 /// certificates are made in the staging folder, come to the host together, and are proven there by what the member serves. Disposing it
 /// takes the keys out of a staging folder that had none.
 /// </summary>
-/// <param name="topology">Says names, key algorithm and validity of what is made.</param>
-/// <param name="hosts">The connections; the run that changes the hosts has begun before <see cref="RenewAsync"/>.</param>
 /// <param name="served">Reads what members serve.</param>
 /// <param name="probe">Asks members as a client.</param>
-internal sealed class CertificateRenewal(
-    EtcdTopology topology, string stagingPath, ClusterHosts hosts, ServedCertificates served, HealthProbe probe, RenewalSettings settings,
-    OperationLog log, TimeProvider clock) : IDisposable
+internal sealed class CertificateRenewal(ClusterContext context, ServedCertificates served, HealthProbe probe) : IDisposable
 {
-    private readonly StagingFolder _folder = new(stagingPath);
+    // How long a member may still serve its old certificate, or refuse a new peer certificate, before that is an error.
+    private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
+
+    // The time for one answer, including a login over SSH.
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
     // One of them may have its keys here, left by a renewal that was interrupted.
-    private readonly bool _hadNoKeys = topology.Members.Any(new StagingFolder(stagingPath).KeysWereRemoved);
+    private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
+
+    /// <summary>True if the topology was edited for this renewal. The staging folder and the hosts then get it, too.</summary>
+    public bool IsTopologyNew { get; init; }
 
     /// <summary>Looks at members and their hosts, and refuses what could not end well. Touches nothing.</summary>
     /// <param name="names">kubeadm's base names of the certificates in question.</param>
@@ -44,7 +49,7 @@ internal sealed class CertificateRenewal(
         IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, RunEvents events,
         CancellationToken cancellationToken, bool mustSign = true)
     {
-        StagedCa.Pair authority = _folder.Ca.ReadPair(clock.GetUtcNow());
+        StagedCa.Pair authority = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
         if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
             throw new EtcdCertificateException(
@@ -52,7 +57,7 @@ internal sealed class CertificateRenewal(
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
-        await ParallelHosts.ForEachHostAsync(members, settings.ThrottleLimit, events, async (member, token) =>
+        await context.With(events).ForEachHostAsync(members, async (member, token) =>
         {
             events.Progress(member, "Looking");
             found[member.Name] = await ObserveAsync(member, authority, names, within, token);
@@ -96,7 +101,7 @@ internal sealed class CertificateRenewal(
     public Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         StageTopology(renewal.Member);
-        StagedRequests requests = _folder.Requests(topology, renewal.Member);
+        StagedRequests requests = _folder.Requests(context.Topology, renewal.Member);
         return _folder.MissingCertificates(renewal.Member).Count > 0
             ? requests.EnsureAsync(CertificateReplacement.Wrong, cancellationToken)
             : requests.RenewAsync(renewal.Names, cancellationToken);
@@ -114,29 +119,29 @@ internal sealed class CertificateRenewal(
         await MakeAsync(renewal, cancellationToken);
         Dictionary<string, CertificateDocument> made = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
         using EtcdClientCredentials client = ClientOf(renewal);
-        var access = new EtcdAccess(client, settings.AnswerTime);
-        IReadOnlyList<EtcdEndpointHealth> before = await probe.CheckAllAsync(topology, access, cancellationToken);
+        var access = new EtcdAccess(client, AnswerTimeout);
+        IReadOnlyList<EtcdEndpointHealth> before = await probe.CheckAllAsync(context.Topology, access, cancellationToken);
 
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         if (renewal.Names.Contains(KubeadmCertificates.PeerName))
         {
             await RequirePeersAsync(member, cancellationToken);
         }
 
-        log.Verbose($"{member}: placing its new certificates");
+        context.Log.Verbose($"{member}: placing its new certificates");
         await PlaceAsync(session, renewal, cancellationToken);
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
         if (renewal.IsEtcdRunning)
         {
             shown = await VerifyAsync(member, made, access, before, cancellationToken);
-            log.Verbose($"{member}: serves its new certificates");
+            context.Log.Verbose($"{member}: serves its new certificates");
         }
         else
         {
-            log.Warning($"{member}: the new certificates are in place. No etcd runs there that could show them.");
+            context.Log.Warning($"{member}: the new certificates are in place. No etcd runs there that could show them.");
 
             // The old certificates may be why etcd kept crashing.
-            await new CrashBackOff(topology, hosts, log, clock).ClearAsync(member, cancellationToken);
+            await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
         return [.. made.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
@@ -147,7 +152,7 @@ internal sealed class CertificateRenewal(
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         await MakeAsync(renewal, cancellationToken);
-        await PlaceAsync(await hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
+        await PlaceAsync(await context.Hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
     }
 
     /// <summary>Takes the keys of members that have them on their hosts out of a folder that had none.</summary>
@@ -163,9 +168,9 @@ internal sealed class CertificateRenewal(
         EtcdMember member, StagedCa.Pair authority, IReadOnlyCollection<string> names, TimeSpan? within,
         CancellationToken cancellationToken)
     {
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        EtcdFoundCertificate place = HostCertificates.PlaceOf(session, topology, member);
-        var review = new CertificateReview(clock.GetUtcNow(), within ?? TimeSpan.Zero);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        EtcdFoundCertificate place = HostCertificates.PlaceOf(session, context.Topology, member);
+        var review = new CertificateReview(context.Clock.GetUtcNow(), within ?? TimeSpan.Zero);
         Task<IReadOnlyList<ShownCertificate>> shown = ShownAsync(member, cancellationToken);
         ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
         RequirePlaces(session, member, seen);
@@ -199,16 +204,17 @@ internal sealed class CertificateRenewal(
         StageTopology(renewal.Member);
         if (renewal.Source == RenewalSource.Ca)
         {
-            await _folder.Certificates(topology, renewal.Member, clock.GetUtcNow()).RenewAsync(renewal.Names, cancellationToken);
+            await _folder.Certificates(context.Topology, renewal.Member, context.Clock.GetUtcNow()).RenewAsync(
+                renewal.Names, cancellationToken);
         }
     }
 
     private void StageTopology(EtcdMember member)
     {
-        if (settings.IsTopologyNew)
+        if (IsTopologyNew)
         {
-            StagedTopology.Write(topology, stagingPath);
-            _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
+            StagedTopology.Write(context.Topology, context.StagingPath);
+            _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(context.Topology, member));
         }
     }
 
@@ -217,7 +223,7 @@ internal sealed class CertificateRenewal(
 
     // What was signed elsewhere is complete, right, and not on the host yet.
     private bool IsImported(EtcdMember member, EtcdFoundCertificate[] files)
-        => _folder.Certificates(topology, member, clock.GetUtcNow()).AreValid
+        => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
     // A folder that another workstation has overtaken has older ones.
@@ -232,11 +238,11 @@ internal sealed class CertificateRenewal(
     private void RequirePlaces(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
-            [.. seen.Rows.Where(r => r.Path != UnixPath.Join(topology.CertificatesDirectory, r.Name + ".crt")).Select(r => r.Path)];
+            [.. seen.Rows.Where(r => r.Path != UnixPath.Join(context.Topology.CertificatesDirectory, r.Name + ".crt")).Select(r => r.Path)];
         if (others.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.CertificatesElsewhere, session.HostName, string.Join(", ", others), topology.CertificatesDirectory)
+                EtcdError.CertificatesElsewhere, session.HostName, string.Join(", ", others), context.Topology.CertificatesDirectory)
             { Subject = member };
         }
     }
@@ -248,9 +254,9 @@ internal sealed class CertificateRenewal(
         const string Name = KubeadmCertificates.PeerName;
         using EtcdClientCredentials peer = ClientCertificateFiles.Read(
             _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
-        await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
-        var poll = new Poll(clock, settings.ServedTime, settings.Pause);
-        EtcdMember[] refusing = [.. topology.Members.Where(m => m.Name != member.Name)];
+        await using ISshTransport host = await context.Hosts.ConnectAsync(member, cancellationToken);
+        Poll poll = context.StartPoll(ServedTimeout);
+        EtcdMember[] refusing = [.. context.Topology.Members.Where(m => m.Name != member.Name)];
         do
         {
             bool[] refused = await Task.WhenAll(refusing.Select(m => IsRefusedAsync(host, m, peer, cancellationToken)));
@@ -270,10 +276,10 @@ internal sealed class CertificateRenewal(
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(settings.AnswerTime);
+        limit.CancelAfter(AnswerTimeout);
         try
         {
-            var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(topology)), host.ConnectAsync);
+            var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(context.Topology)), host.ConnectAsync);
             return !await EtcdConnection.IsAcceptedAsync(endpoint, peer, limit.Token);
         }
         catch (EtcdConnectionException)
@@ -301,7 +307,7 @@ internal sealed class CertificateRenewal(
     // A member compares the address that a peer comes from with the peer's certificate (listener_tls.go).
     private void RequireSources(EtcdMember member, IReadOnlyList<string> sources)
     {
-        CertificateProfile peer = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.PeerName);
+        CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
         string missing = string.Join(", ", sources.Except(peer.AlternativeNames.Select(n => n.Value)));
         if (missing.Length > 0)
         {
@@ -312,10 +318,10 @@ internal sealed class CertificateRenewal(
     private void WarnOfLostNames(EtcdMember member, EtcdFoundCertificate[] files, string[] names)
     {
         string lost = string.Join(", ", files.Where(f => names.Contains(f.Name)).SelectMany(f => f.SubjectAlternativeName.Except(
-            KubeadmCertificates.LeafOf(topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
+            KubeadmCertificates.LeafOf(context.Topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
         if (lost.Length > 0)
         {
-            log.Warning(
+            context.Log.Warning(
                 $"{member}: its certificates name {lost}, which its topology does not; the new ones will not. -AddSan keeps names.");
         }
     }
@@ -327,8 +333,8 @@ internal sealed class CertificateRenewal(
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.ForTheMoment(_folder, topology, renewal.Member, Name))
-            ?? ClientCertificateFiles.Read(stagingPath, topology, renewal.Member, EtcdClientIdentity.Healthcheck);
+        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.ForTheMoment(_folder, context.Topology, renewal.Member, Name))
+            ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
     // A key comes before its certificate; one script renames all, and nothing stops it in between.
@@ -337,14 +343,14 @@ internal sealed class CertificateRenewal(
         EtcdMember member = renewal.Member;
         IReadOnlyList<StagedFile> files =
             StagedMember.ReadFiles(_folder, member, renewal.Names.SelectMany(name => new[] { name + ".key", name + ".crt" }));
-        string? config = settings.IsTopologyNew ? _folder.ReadKubeadmConfig(member) : null;
+        string? config = IsTopologyNew ? _folder.ReadKubeadmConfig(member) : null;
         HostStep[] steps =
         [
             .. config is null ? [] : new HostStep[] { MemberSteps.KubeadmConfig(config) },
-            .. MemberSteps.RootFiles(topology.CertificatesDirectory, files),
+            .. MemberSteps.RootFiles(context.Topology.CertificatesDirectory, files),
         ];
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(log), cancellationToken);
+        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(context.Log), cancellationToken);
         _placed.Add(member);
     }
 
@@ -357,11 +363,11 @@ internal sealed class CertificateRenewal(
         // With an old server certificate that has ended nobody can ask it.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
-        var poll = new Poll(clock, settings.HealthTime, settings.Pause);
+        Poll poll = context.StartPoll(context.Settings.HealthTimeout);
         while (true)
         {
             IReadOnlyList<ShownCertificate> shown = await ShownAsync(member, cancellationToken);
-            IReadOnlyList<EtcdEndpointHealth> rows = await probe.CheckAllAsync(topology, access, cancellationToken);
+            IReadOnlyList<EtcdEndpointHealth> rows = await probe.CheckAllAsync(context.Topology, access, cancellationToken);
             var serials = shown.Where(s => s.Pem is not null)
                 .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
             ShownCertificate? other = shown.FirstOrDefault(
@@ -377,7 +383,7 @@ internal sealed class CertificateRenewal(
                 return serials;
             }
 
-            if (other is not null && poll.Elapsed >= settings.ServedTime)
+            if (other is not null && poll.Elapsed >= ServedTimeout)
             {
                 throw new EtcdCertificateException(
                     EtcdError.CertificateNotServed, member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
@@ -387,7 +393,7 @@ internal sealed class CertificateRenewal(
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(
-                    EtcdError.RenewalNotProven, member, settings.HealthTime.TotalSeconds, why) { Subject = member };
+                    EtcdError.RenewalNotProven, member, context.Settings.HealthTimeout.TotalSeconds, why) { Subject = member };
             }
         }
     }
@@ -395,8 +401,8 @@ internal sealed class CertificateRenewal(
     private async Task<IReadOnlyList<ShownCertificate>> ShownAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(settings.AnswerTime + HealthProbe.DirectTime);
-        return await served.ReadAsync(topology, member, () => hosts.TargetOf(member), limit.Token);
+        limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTime);
+        return await served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
     }
 
     private EtcdCertificateRenewal Row(
@@ -405,12 +411,12 @@ internal sealed class CertificateRenewal(
         EtcdFoundCertificate old = renewal.Files.First(f => f.Name == name);
         return new EtcdCertificateRenewal
         {
-            Topology = topology,
+            Topology = context.Topology,
             Member = renewal.Member,
-            StagingPath = stagingPath,
+            StagingPath = context.StagingPath,
             HostName = session.HostName,
             Name = name,
-            Path = UnixPath.Join(topology.CertificatesDirectory, name + ".crt"),
+            Path = UnixPath.Join(context.Topology.CertificatesDirectory, name + ".crt"),
             SerialNumber = certificate.SerialNumber,
             NotAfter = certificate.NotAfter,
             OldSerialNumber = old.SerialNumber,

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -13,23 +12,24 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Compares a topology with its hosts and with the cluster that runs there. Changes nothing.</summary>
-/// <param name="health">Asks the members; null: they are not asked.</param>
-internal sealed class ClusterComparer(ClusterHosts hosts, IEtcdClusterClient? health, int throttleLimit, TimeProvider clock)
+internal sealed class ClusterComparer(ClusterContext context)
 {
+    /// <summary>True compares only the hosts, and does not query etcd.</summary>
+    public bool SkipsMembers { get; init; }
+
     /// <returns>What differs, member by member in the topology's order; empty when nothing does.</returns>
     /// <exception cref="EtcdCertificateException">The members are to be asked and there is no client certificate.</exception>
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
-        PlanRequest request, RunEvents events, CancellationToken cancellationToken)
+        PlanRequest request, CancellationToken cancellationToken)
     {
         Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = QueryAsync(
             request.Topology, cancellationToken);
-        IReadOnlyList<MemberFacts> looks = await ParallelHosts.ObserveAllAsync(
-            request, hosts, throttleLimit, events, InstallProcedure.ObserveAsync, cancellationToken);
+        IReadOnlyList<MemberFacts> looks = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await ParallelHosts.ForEachHostAsync(looks.Select(l => l.Member), throttleLimit, events, async (member, token) =>
+        await context.ForEachHostAsync(looks.Select(l => l.Member), async (member, token) =>
         {
-            HostSession session = await hosts.OpenAsync(member, token);
+            HostSession session = await context.Hosts.OpenAsync(member, token);
             KubeletFacts facts = looks.First(l => l.Member == member).Answer.Of(KubeletFacts.Query);
             if (await ImagePuller.DigestAsync(session, image, facts, token) is { } digest)
             {
@@ -49,11 +49,13 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IEtcdClusterClient? he
         foreach (MemberFacts look in looks)
         {
             byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, look.Member));
-            var differences = new MemberDifferences(look, look.Target.Expected() with { KubeadmConfig = config }, clock.GetUtcNow());
+            var differences = new MemberDifferences(
+                look, look.Target.Expected() with { KubeadmConfig = config }, context.Clock.GetUtcNow());
             IEnumerable<EtcdDifference> own = InstallProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
             if (await UnfinishedUpgradeAsync(look, cancellationToken) is { } finish)
             {
-                events.Warning($"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
+                context.Events.Warning(
+                    $"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
                     + $"To finish the upgrade, run {finish}. To roll it back, run Undo-EtcdUpdate.");
                 own = own.Where(row => !DependsOnVersion(row, look));
             }
@@ -79,7 +81,7 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IEtcdClusterClient? he
             return null;
         }
 
-        HostSession session = await hosts.OpenAsync(look.Member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(look.Member, cancellationToken);
         return (await session.QueryAsync(OperationRecord.Query, cancellationToken)).GetValueOrDefault(OperationKind.Upgrade);
     }
 
@@ -93,14 +95,14 @@ internal sealed class ClusterComparer(ClusterHosts hosts, IEtcdClusterClient? he
     private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> QueryAsync(
         EtcdTopology topology, CancellationToken cancellationToken)
     {
-        if (health is null)
+        if (SkipsMembers)
         {
             return ([], null);
         }
 
-        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(topology, cancellationToken);
         return (rows, rows.FirstOrDefault(r => r.HasQuorum == true) is { } endpoint
-            ? await health.MembersAsync(topology, endpoint.Member!, cancellationToken)
+            ? await context.Etcd.MembersAsync(topology, endpoint.Member!, cancellationToken)
             : null);
     }
 }

@@ -6,23 +6,21 @@ using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>The whole way to a healthy cluster: plan, ask, check the hosts, run, check the files, wait for health.</summary>
-/// <param name="hosts">The connections; this run's only.</param>
-internal sealed class ClusterInstaller(
-    ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IEtcdClusterClient health, RunSettings settings, TimeProvider clock)
+internal sealed class ClusterInstaller(ClusterContext context)
 {
     private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(250);
 
     /// <summary>What else is to be done once all is checked, before anything is touched.</summary>
     public Func<CancellationToken, Task> Ready { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>True where a member that starts gets the others' data first, and answers nobody meanwhile.</summary>
-    public bool GetsData { get; init; }
+    /// <summary>For a member that joins: the time that it has to get the others' data. A learner of etcd 3.4 answers nobody before
+    /// that.</summary>
+    public TimeSpan? CatchUpTimeout { get; init; }
 
     /// <summary>False when the caller takes the first scheduled backup of a cluster that this run starts.</summary>
     public bool TakesFirstBackup { get; init; } = true;
@@ -30,21 +28,23 @@ internal sealed class ClusterInstaller(
     /// <summary>What else is to be done once the members were started, before their health is waited for.</summary>
     public Func<CancellationToken, Task> Started { get; init; } = _ => Task.CompletedTask;
 
+    private TimeSpan HealthTimeout
+        => CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
+
     /// <param name="mayRun">Asked with the plan; false: nothing is touched.</param>
     /// <param name="checkHosts">True: every host is checked as by <c>Test-EtcdHost</c> before anything is touched.</param>
-    /// <param name="events">Told what happens. What goes wrong after the run is told to <paramref name="failed"/>.</param>
     /// <param name="failed">Told what is not right at the end.</param>
     /// <param name="cancellationToken">Stops it at the next safe point.</param>
     /// <returns>The record; null when nothing was run, which was told.</returns>
     /// <exception cref="EtcdHaException">As <see cref="PlanRunner.RunAsync"/>.</exception>
     public async Task<EtcdRun?> InstallAsync(
-        PlanRequest request, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, RunEvents events, Action<EtcdHaException> failed,
+        PlanRequest request, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, Action<EtcdHaException> failed,
         CancellationToken cancellationToken)
     {
-        DateTimeOffset start = clock.GetUtcNow();
+        DateTimeOffset start = context.Clock.GetUtcNow();
         using KeyPool? keys = StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
-        var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
-        Planned planned = await planner.PlanAsync(request, events, cancellationToken);
+        var planner = new ClusterPlanner(context);
+        Planned planned = await planner.PlanAsync(request, cancellationToken);
         if (planned.Plan is not { } plan)
         {
             return null;
@@ -52,21 +52,21 @@ internal sealed class ClusterInstaller(
 
         foreach (string warning in plan.Warnings)
         {
-            events.Warning(warning);
+            context.Events.Warning(warning);
         }
 
         // While somebody thought about the question, anything may have happened on the hosts.
-        long asked = clock.GetTimestamp();
+        long asked = context.Clock.GetTimestamp();
         bool may = await mayRun(plan);
-        IReadOnlyList<MemberFacts>? known = clock.GetElapsedTime(asked) < AtOnce ? planned.Facts : null;
+        IReadOnlyList<MemberFacts>? known = context.Clock.GetElapsedTime(asked) < AtOnce ? planned.Facts : null;
         EtcdRun run;
         IEnumerable<IReadOnlyList<CheckedFile>> found;
         if (plan.IsEmpty)
         {
             if (may)
             {
-                hosts.Begin(hostRun);
-                await hosts.EndEarlierRunsAsync(cancellationToken);
+                context.BeginChanges();
+                await context.Hosts.EndEarlierRunsAsync(cancellationToken);
             }
 
             run = Unchanged(plan, start);
@@ -74,22 +74,20 @@ internal sealed class ClusterInstaller(
         }
         else
         {
-            if (!may || (checkHosts && !await PassPreflightAsync(request, events, cancellationToken, known: known)))
+            if (!may || (checkHosts && !await PassPreflightAsync(request, cancellationToken, known: known)))
             {
                 return null;
             }
 
             await Ready(cancellationToken);
-            run = await new PlanRunner(hosts, hostRun, journal, health, settings with { AwaitsHealth = true }, clock) { Keys = keys }
-                .RunAsync(plan, events, cancellationToken);
+            run = await new PlanRunner(context) { Keys = keys, AwaitsHealth = true }.RunAsync(plan, cancellationToken);
             if (run.Outcome == EtcdRunOutcome.Failed)
             {
                 return run;
             }
 
             PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsValid(run, m))] };
-            found = await ParallelHosts.ObserveAllAsync(
-                after, hosts, settings.ThrottleLimit, events, ObserveFinalStateAsync, cancellationToken);
+            found = await context.ObserveHostsAsync(after, ObserveFinalStateAsync, cancellationToken);
         }
 
         EtcdFileCheck[] files = [.. found.SelectMany(host => host).Select(f => f.Row)];
@@ -100,29 +98,29 @@ internal sealed class ClusterInstaller(
         }
 
         await Started(cancellationToken);
-        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, may, asked, events, cancellationToken);
+        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, may, asked, cancellationToken);
         if (why.Length > 0)
         {
             failed(
-                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, settings.HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
+                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
         }
         else if (!plan.IsEmpty && planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null }))
         {
-            await CompareDataAsync(run.Topology, events, cancellationToken);
+            await CompareDataAsync(run.Topology, cancellationToken);
         }
 
         bool hasStartedCluster = !plan.Hosts.Any(h => h.IsEtcdRunning) && request.Members.Count > run.Topology.Members.Count / 2;
         if (TakesFirstBackup && why.Length == 0 && hasStartedCluster && !plan.IsEmpty && run.Topology.BackupSchedule is not null)
         {
-            await new BackupSchedule(run.Topology, request.StagingPath, hosts, settings.ThrottleLimit, events)
+            await new BackupSchedule(context.With(run.Topology))
                 .TakeFirstBackupAsync([.. request.Members.Where(m => IsValid(run, m))], cancellationToken);
         }
 
         string reason = wrong.Length > 0 ? "not every file is as wanted" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "";
         EtcdRun ended = run with
         {
-            Topology = TopologyRecorder.RecordFirstBuild(run.Topology, request.StagingPath, rows, events.Warning),
-            EndedAt = clock.GetUtcNow(),
+            Topology = TopologyRecorder.RecordFirstBuild(run.Topology, request.StagingPath, rows, context.Events.Warning),
+            EndedAt = context.Clock.GetUtcNow(),
             Files = files,
             Health = rows,
             Outcome = reason.Length == 0 ? run.Outcome : EtcdRunOutcome.Partial,
@@ -131,17 +129,17 @@ internal sealed class ClusterInstaller(
         if (ended.Outcome != run.Outcome)
         {
             // The journal has it as completed, as its steps were.
-            journal.End(ended);
+            context.Journal?.End(ended);
         }
 
         return ended;
     }
 
     // A member that was started on existing data may have other data than its peers, and still answer as healthy.
-    private async Task CompareDataAsync(EtcdTopology topology, RunEvents events, CancellationToken cancellationToken)
+    private async Task CompareDataAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
-        ClusterView view = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
-        await DataComparison.CheckStartedAsync(health, view, topology.Members, events.Warning, cancellationToken);
+        ClusterView view = await context.With(topology).ObserveAsync([], cancellationToken);
+        await DataComparison.CheckStartedAsync(context.Etcd, view, topology.Members, context.Events.Warning, cancellationToken);
     }
 
     // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.
@@ -153,7 +151,7 @@ internal sealed class ClusterInstaller(
     }
 
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
-        => MemberFilesChecker.Query(target, target.Expected(), clock.GetUtcNow());
+        => MemberFilesChecker.Query(target, target.Expected(), context.Clock.GetUtcNow());
 
     private static bool IsValid(EtcdRun run, EtcdMember member) => !run.Steps
         .Where(r => r.Step.HostName is not null && r.Step.Member?.Name == member.Name)
@@ -161,41 +159,41 @@ internal sealed class ClusterInstaller(
 
     private EtcdRun Unchanged(EtcdPlan plan, DateTimeOffset start) => new()
     {
-        RunId = hostRun.Identity.RunId,
+        RunId = context.Run.Identity.RunId,
         Topology = plan.Topology,
         StagingPath = plan.StagingPath,
         Plan = plan,
         StartedAt = start,
         Outcome = EtcdRunOutcome.Unchanged,
-        ModuleVersion = settings.ModuleVersion,
-        Operator = hostRun.Identity.Owner,
+        ModuleVersion = PlanRunner.ModuleVersion,
+        Operator = context.Run.Identity.Owner,
     };
 
     /// <summary>Checks the hosts as <c>Test-EtcdHost</c> does; what is an error is told of each.</summary>
     /// <param name="anyData">True: whose data lies there does not matter, as none of it stays.</param>
     /// <param name="known">What the hosts have told just now.</param>
     public async Task<bool> PassPreflightAsync(
-        PlanRequest request, RunEvents events, CancellationToken cancellationToken, bool anyData = false,
+        PlanRequest request, CancellationToken cancellationToken, bool anyData = false,
         IReadOnlyList<MemberFacts>? known = null)
     {
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
             m,
             new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
-            hosts.NameOf,
-            member => hosts.OpenAsync(member, cancellationToken))));
+            context.Hosts.NameOf,
+            member => context.Hosts.OpenAsync(member, cancellationToken))));
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
             request.Topology,
             [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
             new PreflightOptions(StaleData: request.Settings.StaleData, IsVerdictEnough: true),
-            clock,
-            text => events.Progress(null, text),
+            context.Clock,
+            text => context.Events.Progress(null, text),
             cancellationToken);
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
         // Files that are not as wanted are steps of the plan, which was shown.
         foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsMended))
         {
-            events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
+            context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
         }
 
         EtcdHostCheck[] errors = [.. rows.Where(r => r.Severity == EtcdCheckSeverity.Error)];
@@ -203,7 +201,7 @@ internal sealed class ClusterInstaller(
         {
             EtcdMember member = host.First().Member;
             string why = string.Join("; ", host.Select(Text));
-            events.HostFailed(member, new EtcdHostException(EtcdError.HostNotFit, host.Key, why) { Subject = member });
+            context.Events.HostFailed(member, new EtcdHostException(EtcdError.HostNotFit, host.Key, why) { Subject = member });
         }
 
         return errors.Length == 0;
@@ -217,21 +215,22 @@ internal sealed class ClusterInstaller(
 
     // Returns why the cluster is not healthy, too; empty when it is.
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(
-        PlanRequest request, EtcdRun run, bool mayChange, long begunAt, RunEvents events, CancellationToken cancellationToken)
+        PlanRequest request, EtcdRun run, bool mayChange, long begunAt, CancellationToken cancellationToken)
     {
-        var backOff = new CrashBackOff(run.Topology, hosts, hostRun.Log, clock);
-        events.Progress(null, "Waiting until the cluster is healthy");
+        var backOff = new CrashBackOff(run.Topology, context.Hosts, context.Run.Log, context.Clock);
+        context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
-            () => health.CheckAsync(run.Topology, cancellationToken), IsEnough, settings.HealthTimeout, ReportAsync, clock,
+            () => context.Etcd.CheckAsync(run.Topology, cancellationToken), IsEnough, HealthTimeout, ReportAsync, context.Clock,
             cancellationToken);
         foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
         {
-            events.Warning(warning);
+            context.Events.Warning(warning);
         }
 
         // A run that may not change anything restarts nothing, so the last crash is still the reason.
-        TimeSpan? maxAge = mayChange ? clock.GetElapsedTime(begunAt) : null;
-        return (rows, rows.All(IsEnough) ? "" : await new HealthReasons(hosts).OfAsync(run.Topology, rows, cancellationToken, maxAge));
+        TimeSpan? maxAge = mayChange ? context.Clock.GetElapsedTime(begunAt) : null;
+        var reasons = new HealthReasons(context.Hosts);
+        return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(run.Topology, rows, cancellationToken, maxAge));
 
         bool IsEnough(EtcdEndpointHealth row)
             => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsValid(run, row.Member!);
@@ -240,9 +239,9 @@ internal sealed class ClusterInstaller(
         {
             foreach (EtcdEndpointHealth row in now)
             {
-                string? coming = GetsData && row.MemberId is null
+                string? coming = CatchUpTimeout is not null && row.MemberId is null
                     ? await ComingAsync(run.Topology, row.Member!, now, cancellationToken) : null;
-                events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
+                context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
             }
 
             await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
@@ -255,7 +254,7 @@ internal sealed class ClusterInstaller(
     {
         try
         {
-            HostSession session = await hosts.OpenAsync(member, cancellationToken);
+            HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
             return await session.QueryAsync(DataDirectoryState.ReceivedQuery(topology), cancellationToken) is { } came
                 ? $"Getting the data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
         }

@@ -14,21 +14,19 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
 
 /// <summary>Makes plans from the staging folder, the hosts and the cluster, and writes nothing anywhere.</summary>
-internal sealed class ClusterPlanner(ClusterHosts hosts, IEtcdClusterClient health, int throttleLimit, TimeProvider clock)
+internal sealed class ClusterPlanner(ClusterContext context)
 {
     private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
 
-    /// <param name="events">Told what happens; hosts that fail are told to <see cref="RunEvents.HostFailed"/>, all of them.</param>
     /// <exception cref="EtcdCertificateException">What the staging folder holds is wrong or has expired; no host was asked.</exception>
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
-    public async Task<Planned> PlanAsync(PlanRequest request, RunEvents events, CancellationToken cancellationToken)
+    public async Task<Planned> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
         // A token made now and kept in the plan: so every text of a new cluster has its bytes, and they can be shown and held to.
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
-        DateTimeOffset now = clock.GetUtcNow();
+        DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
-        IReadOnlyList<MemberFacts> looks = await ParallelHosts.ObserveAllAsync(
-            request, hosts, throttleLimit, events, InstallProcedure.ObserveAsync, cancellationToken);
+        IReadOnlyList<MemberFacts> looks = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
         if (CaKeyPlacement.MayChoose(request.Topology))
         {
             request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, looks) };
@@ -45,7 +43,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IEtcdClusterClient heal
             }
             catch (EtcdHaException e)
             {
-                events.HostFailed(facts.Member, e);
+                context.Events.HostFailed(facts.Member, e);
             }
         }
 
@@ -70,7 +68,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IEtcdClusterClient heal
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
-                events.HostFailed(member, refusal);
+                context.Events.HostFailed(member, refusal);
                 changes.Remove(facts);
             }
         }
@@ -79,7 +77,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IEtcdClusterClient heal
         {
             if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
             {
-                events.HostFailed(facts.Member, refusal);
+                context.Events.HostFailed(facts.Member, refusal);
                 changes.Remove(facts);
             }
         }
@@ -123,7 +121,7 @@ internal sealed class ClusterPlanner(ClusterHosts hosts, IEtcdClusterClient heal
     {
         try
         {
-            return await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
+            return await context.With(topology).ObserveAsync([], cancellationToken);
         }
         catch (EtcdCertificateException e)
         {

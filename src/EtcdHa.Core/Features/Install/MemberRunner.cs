@@ -9,9 +9,11 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Takes a plan's steps on the members' hosts, by the code of the single steps' cmdlets, and through the quorum guard.</summary>
 internal sealed class MemberRunner(
-    PlanRequest request, ClusterHosts hosts, QuorumGuard quorumGuard, RunRecorder recorder, HostFailures failures, RunSettings settings,
-    TimeProvider clock)
+    ClusterContext context, PlanRequest request, QuorumGuard quorumGuard, RunRecorder recorder, HostFailures failures)
 {
+    /// <inheritdoc cref="PlanRunner.AwaitsHealth"/>
+    public bool AwaitsHealth { get; init; }
+
     /// <param name="now">The plan as it would be now.</param>
     /// <param name="facts">What it was made of, behind the hosts' locks.</param>
     /// <param name="cancellationToken">Stops before the next batch of a host.</param>
@@ -34,11 +36,9 @@ internal sealed class MemberRunner(
                 (member, _) => Skip(member), cancellationToken);
         }
 
-        await ParallelHosts.ForEachHostAsync(
+        await context.With(failures.Events).ForEachHostAsync(
             request.Members.Where(m => !failures.Has(m)),
-            settings.ThrottleLimit,
-            failures.Events,
-            async (member, token) => await (await hosts.OpenAsync(member, token)).EndEarlierRunAsync(token),
+            async (member, token) => await (await context.Hosts.OpenAsync(member, token)).EndEarlierRunAsync(token),
             cancellationToken);
     }
 
@@ -64,7 +64,7 @@ internal sealed class MemberRunner(
 
             await ParallelHosts.ForEachHostAsync(
                 request.Members.Where(m => !failures.Has(m) && !alone.ContainsKey(m.Name)),
-                settings.ThrottleLimit,
+                context.Settings.ThrottleLimit,
                 failures.Events with { HostFailed = Abandon },
                 async (member, token) =>
                 {
@@ -97,10 +97,10 @@ internal sealed class MemberRunner(
             // What may surprise was told with the plan.
             StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
-                KubeletTimeout = settings.KubeletTimeout,
-                EtcdVerifiesKubelet = settings.AwaitsHealth && known is { Etcd.MayRun: false },
+                KubeletTimeout = context.Settings.KubeletTimeout,
+                EtcdVerifiesKubelet = AwaitsHealth && known is { Etcd.MayRun: false },
                 OnlyWaits = known is { Etcd.IsNone: true } ? waits.SetResult : null,
-                Now = clock.GetUtcNow(),
+                Now = context.Clock.GetUtcNow(),
                 Known = known?.Answer,
             };
             begun.Add(PhaseAsync(member, phase, isAlone, tools, cancellationToken));
@@ -119,7 +119,7 @@ internal sealed class MemberRunner(
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.Part)];
         failures.Events.Progress(member, phase.Doing);
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         MemberTarget target = request.Target(member, session);
         var watch = new QuorumGuardHook(isAlone ? quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = watch }, cancellationToken);

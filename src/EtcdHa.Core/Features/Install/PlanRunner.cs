@@ -1,9 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -12,10 +9,13 @@ namespace EtcdHa.Core.Features.Install;
 /// together where that is safe; members that run are disturbed one at a time, the leader last, the next one when the cluster is healthy
 /// again. A host that fails does not stop the others, as long as what they do still helps.
 /// </summary>
-/// <param name="hosts">The connections; this run's only.</param>
-internal sealed class PlanRunner(
-    ClusterHosts hosts, HostRun hostRun, IRunJournal? journal, IEtcdClusterClient health, RunSettings settings, TimeProvider clock)
+internal sealed class PlanRunner(ClusterContext context)
 {
+    public static string ModuleVersion { get; } = typeof(PlanRunner).Assembly.GetName().Version?.ToString(3) ?? "";
+
+    /// <summary>True if the caller waits for the members' health, which also verifies their kubelets.</summary>
+    public bool AwaitsHealth { get; init; }
+
     /// <summary>Keys that were made beforehand; null: none.</summary>
     public KeyPool? Keys { get; init; }
 
@@ -25,43 +25,43 @@ internal sealed class PlanRunner(
     /// <exception cref="EtcdLockException">Another run works on one of the hosts; nothing was touched.</exception>
     /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>: nothing was touched.</exception>
     /// <exception cref="EtcdHaException">What is on the workstation keeps it from being run; no host was touched.</exception>
-    public async Task<EtcdRun> RunAsync(EtcdPlan plan, RunEvents events, CancellationToken cancellationToken)
+    public async Task<EtcdRun> RunAsync(EtcdPlan plan, CancellationToken cancellationToken)
     {
         var run = new EtcdRun
         {
-            RunId = hostRun.Identity.RunId,
+            RunId = context.Run.Identity.RunId,
             Topology = TopologyOf(plan),
             StagingPath = plan.StagingPath,
             Plan = plan,
-            StartedAt = clock.GetUtcNow(),
-            ModuleVersion = settings.ModuleVersion,
-            Operator = hostRun.Identity.Owner,
-            Command = hostRun.Identity.Command,
+            StartedAt = context.Clock.GetUtcNow(),
+            ModuleVersion = ModuleVersion,
+            Operator = context.Run.Identity.Owner,
+            Command = context.Run.Identity.Command,
         };
 
         // Before any host is connected to: the topology says which hosts those are.
-        RequireCurrentOnWorkstation(plan, clock.GetUtcNow());
+        RequireCurrentOnWorkstation(plan, context.Clock.GetUtcNow());
 
         // All hosts are connected to before any is locked, so that all that cannot be reached are told at once.
-        var unreached = new HostFailures(events);
-        await ParallelHosts.ForEachHostAsync(
-            plan.Hosts.Select(h => h.Member), settings.ThrottleLimit, unreached.Events, hosts.OpenAsync, cancellationToken);
+        var unreached = new HostFailures(context.Events);
+        await context.With(unreached.Events).ForEachHostAsync(
+            plan.Hosts.Select(h => h.Member), context.Hosts.OpenAsync, cancellationToken);
         if (unreached.Count > 0)
         {
-            var skipped = new RunRecorder(run, null, events, clock);
+            var skipped = new RunRecorder(run, null, context.Events, context.Clock);
             skipped.GiveUp(skipped.Open, unreached.Untouched);
             return Ended(run, skipped, EtcdRunOutcome.Failed, unreached.Untouched);
         }
 
-        hosts.Begin(hostRun);
-        await (journal?.BeginAsync(run, hosts, cancellationToken) ?? Task.CompletedTask);
-        var recorder = new RunRecorder(run, journal, events, clock);
+        context.BeginChanges();
+        await (context.Journal?.BeginAsync(run, context.Hosts, cancellationToken) ?? Task.CompletedTask);
+        var recorder = new RunRecorder(run, context.Journal, context.Events, context.Clock);
         try
         {
-            string reason = await StepsAsync(run, recorder, events, cancellationToken);
+            string reason = await StepsAsync(run, recorder, cancellationToken);
             EtcdRun ended = Ended(run, recorder, OutcomeOf(plan, recorder.Results, reason), reason);
-            hostRun.HasFailed = ended.Outcome is EtcdRunOutcome.Failed or EtcdRunOutcome.Partial;
-            journal?.End(ended);
+            context.Run.HasFailed = ended.Outcome is EtcdRunOutcome.Failed or EtcdRunOutcome.Partial;
+            context.Journal?.End(ended);
             return ended;
         }
         catch (Exception e)
@@ -71,12 +71,12 @@ internal sealed class PlanRunner(
             try
             {
                 recorder.GiveUp(recorder.Open, reason, e);
-                journal?.End(Ended(run, recorder, isStopped ? EtcdRunOutcome.Stopped : EtcdRunOutcome.Failed, reason));
+                context.Journal?.End(Ended(run, recorder, isStopped ? EtcdRunOutcome.Stopped : EtcdRunOutcome.Failed, reason));
             }
             catch (EtcdHaException late)
             {
                 // A journal that cannot be written any more must not hide why the run ended.
-                events.Verbose($"The end of the run could not be recorded: {late.Message}");
+                context.Events.Verbose($"The end of the run could not be recorded: {late.Message}");
             }
 
             throw;
@@ -98,7 +98,7 @@ internal sealed class PlanRunner(
     }
 
     private EtcdRun Ended(EtcdRun run, RunRecorder recorder, EtcdRunOutcome outcome, string reason)
-        => run with { EndedAt = clock.GetUtcNow(), Outcome = outcome, Reason = reason, Steps = recorder.Results };
+        => run with { EndedAt = context.Clock.GetUtcNow(), Outcome = outcome, Reason = reason, Steps = recorder.Results };
 
     private static EtcdRunOutcome OutcomeOf(EtcdPlan plan, IReadOnlyList<EtcdPlanStepResult> results, string reason)
     {
@@ -116,12 +116,12 @@ internal sealed class PlanRunner(
     }
 
     // Returns why it did not complete; empty when it did.
-    private async Task<string> StepsAsync(EtcdRun run, RunRecorder recorder, RunEvents events, CancellationToken cancellationToken)
+    private async Task<string> StepsAsync(EtcdRun run, RunRecorder recorder, CancellationToken cancellationToken)
     {
-        var failures = new HostFailures(events);
+        var failures = new HostFailures(context.Events);
         PlanRequest request = RequestOf(run.Plan, run.Topology) with { Keys = Keys };
-        var planner = new ClusterPlanner(hosts, health, settings.ThrottleLimit, clock);
-        Planned planned = await planner.PlanAsync(request, failures.Events, cancellationToken);
+        var planner = new ClusterPlanner(context.With(failures.Events));
+        Planned planned = await planner.PlanAsync(request, cancellationToken);
         if (planned.Plan is not { } now)
         {
             recorder.GiveUp(recorder.Open, failures.Untouched);
@@ -131,7 +131,7 @@ internal sealed class PlanRunner(
         PlanDrift.Refuse(run.Plan, now);
         foreach (string warning in now.Warnings.Except(run.Plan.Warnings))
         {
-            events.Warning(warning);
+            context.Events.Warning(warning);
         }
 
         // From here on with the flags as they are now, and the numbers of the plan.
@@ -141,15 +141,14 @@ internal sealed class PlanRunner(
             recorder.AlreadyDone(step);
         }
 
-        await WorkstationAsync(planned.Staged, recorder, events, cancellationToken);
-        var log = new OperationLog(events.Verbose, events.Warning);
-        var quorumGuard = new QuorumGuard(request.Topology, hosts, health, settings.QuorumGuard, log, clock);
-        await new MemberRunner(request, hosts, quorumGuard, recorder, failures, settings, clock)
+        await WorkstationAsync(planned.Staged, recorder, cancellationToken);
+        QuorumGuard quorumGuard = context.With(request.Topology).NewQuorumGuard();
+        await new MemberRunner(context, request, quorumGuard, recorder, failures) { AwaitsHealth = AwaitsHealth }
             .RunAsync(now, planned.Facts, cancellationToken);
         return failures.ToString();
     }
 
-    private async Task WorkstationAsync(StagedPlan staged, RunRecorder recorder, RunEvents events, CancellationToken cancellationToken)
+    private async Task WorkstationAsync(StagedPlan staged, RunRecorder recorder, CancellationToken cancellationToken)
     {
         ILookup<bool, (EtcdPlanStep Planned, WorkstationStep Step)> steps = recorder.Open
             .Where(s => s.Phase == EtcdPlanPhase.Workstation)
@@ -164,9 +163,9 @@ internal sealed class PlanRunner(
 
         async Task MakeAsync(EtcdPlanStep planned, WorkstationStep step)
         {
-            events.Progress(null, $"{step.Action}: {step.Target}");
+            context.Events.Progress(null, $"{step.Action}: {step.Target}");
             recorder.Start(planned);
-            await step.MakeAsync(clock.GetUtcNow(), cancellationToken);
+            await step.MakeAsync(context.Clock.GetUtcNow(), cancellationToken);
             recorder.Done(planned, planned.After.Sha256);
         }
     }

@@ -5,7 +5,7 @@ using EtcdHa.Core.Engine;
 namespace EtcdHa.Core.Features.Maintenance;
 
 /// <summary>The alarms of a running cluster. Each is cleared once what it was raised for is seen to be over, never before.</summary>
-internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient health, QuorumGuard quorumGuard, RunEvents events)
+internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
     // etcd raises NOSPACE again with the first write that would exceed the quota.
     private const double MostOfQuota = 0.9;
@@ -37,7 +37,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
     public async Task ClearAsync(
         IReadOnlyList<EtcdAlarm> alarms, Func<CancellationToken, Task>? makeRoom, CancellationToken cancellationToken)
     {
-        await quorumGuard.LockAsync(topology.Members, cancellationToken);
+        await quorumGuard.LockAsync(context.Topology.Members, cancellationToken);
         foreach (IGrouping<EtcdAlarmKind, EtcdAlarm> same in alarms.GroupBy(a => a.Alarm).OrderByDescending(g => g.Key))
         {
             if (same.Key == EtcdAlarmKind.NoSpace && makeRoom is not null)
@@ -45,11 +45,12 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
                 await makeRoom(cancellationToken);
             }
 
-            ClusterView view = await quorumGuard.ObserveAsync(topology.Members, cancellationToken);
+            ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);
             await RequireOverAsync(same.Key, view, cancellationToken);
             foreach (EtcdAlarm alarm in same)
             {
-                await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
+                await context.Etcd.CallAsync(
+                    context.Topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
             }
 
             await RequireGoneAsync(same.Key, view, cancellationToken);
@@ -62,11 +63,11 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
     public async Task MakeRoomAsync(
         long keep, Defragmentation defragmentation, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
     {
-        events.Progress(null, "Compacting");
+        context.Events.Progress(null, "Compacting");
         EtcdMember endpoint = EndpointOf(await quorumGuard.ObserveAsync([], cancellationToken));
-        long oldest = await health.CallAsync(topology, endpoint, EtcdMaintenance.Compact(keep), cancellationToken);
-        events.Verbose($"{endpoint}: compacted up to revision {oldest}");
-        await defragmentation.RunAsync(topology.Members, ended, cancellationToken);
+        long oldest = await context.Etcd.CallAsync(context.Topology, endpoint, EtcdMaintenance.Compact(keep), cancellationToken);
+        context.Events.Verbose($"{endpoint}: compacted up to revision {oldest}");
+        await defragmentation.RunAsync(context.Topology.Members, ended, cancellationToken);
     }
 
     private async Task RequireOverAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
@@ -74,31 +75,31 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
         switch (alarm)
         {
             case EtcdAlarmKind.Corrupt:
-                events.Progress(null, "Comparing the data");
-                await DataComparison.RequireSameAsync(health, view, cancellationToken);
+                context.Events.Progress(null, "Comparing the data");
+                await DataComparison.RequireSameAsync(context.Etcd, view, cancellationToken);
                 break;
             case EtcdAlarmKind.NoSpace:
                 await RequireRoomAsync(view, cancellationToken);
                 break;
             default:
-                throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, topology, $"what alarm {alarm} means is not known");
+                throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, context.Topology, $"what alarm {alarm} means is not known");
         }
     }
 
     // The next write may raise it again.
     private async Task RequireGoneAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdAlarm> left = await ListAsync(health, view, cancellationToken);
+        IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
         if (left.Count == 0)
         {
-            await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Write, cancellationToken);
-            left = await ListAsync(health, view, cancellationToken);
+            await context.Etcd.CallAsync(context.Topology, EndpointOf(view), EtcdMaintenance.Write, cancellationToken);
+            left = await ListAsync(context.Etcd, view, cancellationToken);
         }
 
         if (left.FirstOrDefault(l => l.Alarm == alarm) is { } again)
         {
             string why = $"{again} was raised again{await MostKeysAsync(view, cancellationToken)}";
-            throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, topology, why) { Subject = again };
+            throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, context.Topology, why) { Subject = again };
         }
     }
 
@@ -108,7 +109,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
         try
         {
             IReadOnlyList<(string Prefix, long Keys)> all =
-                await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Prefixes, cancellationToken);
+                await context.Etcd.CallAsync(context.Topology, EndpointOf(view), EtcdMaintenance.Prefixes, cancellationToken);
             return "; most keys: " + string.Join(", ", all.Take(3).Select(p => FormattableString.Invariant($"{p.Prefix} ({p.Keys})")));
         }
         catch (EtcdClusterException)
@@ -134,7 +135,7 @@ internal sealed class ClusterAlarms(EtcdTopology topology, IEtcdClusterClient he
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", and its quota is not known")));
             found += await MostKeysAsync(view, cancellationToken);
-            throw new EtcdClusterException(EtcdError.EtcdStillFull, topology, found) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.EtcdStillFull, context.Topology, found) { Subject = context.Topology };
         }
     }
 

@@ -10,9 +10,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Maintenance;
 
 /// <summary>Defragments the members' databases, one after the other, the leader last, and only while all others are well.</summary>
-internal sealed class Defragmentation(
-    EtcdTopology topology, ClusterHosts hosts, QuorumGuard quorumGuard, DefragmentationSettings settings, RunEvents events,
-    TimeProvider clock)
+internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorumGuard, DefragmentationPolicy policy)
 {
     // systemd kills what does not end by itself after a minute and a half.
     private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
@@ -51,17 +49,18 @@ internal sealed class Defragmentation(
             members,
             async (member, token) =>
             {
-                if (!isFirst && settings.Pause > TimeSpan.Zero)
+                if (!isFirst && policy.Pause > TimeSpan.Zero)
                 {
-                    events.Progress(member, "Waiting until the clients have caught up");
-                    await Task.Delay(settings.Pause, clock, token);
+                    context.Events.Progress(member, "Waiting until the clients have caught up");
+                    await Task.Delay(policy.Pause, context.Clock, token);
                 }
 
                 isFirst = false;
                 ended(await RunAsync(member, token));
             },
-            events.HostFailed,
-            (member, failed) => events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
+            context.Events.HostFailed,
+            (member, failed)
+                => context.Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
             cancellationToken,
             step: EtcdQuorumStep.Defragment);
     }
@@ -73,23 +72,23 @@ internal sealed class Defragmentation(
         HostSession? session = null;
         try
         {
-            session = await hosts.OpenAsync(member, cancellationToken);
+            session = await context.Hosts.OpenAsync(member, cancellationToken);
             await RequireRoomAsync(session, member, data, cancellationToken);
         }
-        catch (EtcdSshException e) when (!settings.IsOffline)
+        catch (EtcdSshException e) when (!policy.IsOffline)
         {
-            events.Warning($"Whether the disk of {member} has room for it is not known: {e.Message}");
+            context.Events.Warning($"Whether the disk of {member} has room for it is not known: {e.Message}");
         }
 
-        events.Progress(member, "Defragmenting");
+        context.Events.Progress(member, "Defragmenting");
         TimeSpan took;
-        if (settings.IsOffline)
+        if (policy.IsOffline)
         {
-            long start = clock.GetTimestamp();
-            await MemberRestart.RunAsync(quorumGuard, session!, topology, member, cancellationToken, isDefragmented: true);
-            took = clock.GetElapsedTime(start);
+            long start = context.Clock.GetTimestamp();
+            await MemberRestart.RunAsync(quorumGuard, session!, context.Topology, member, cancellationToken, isDefragmented: true);
+            took = context.Clock.GetElapsedTime(start);
         }
-        else if (data / _bytesPerSecond > settings.LongestSilence.TotalSeconds)
+        else if (data / _bytesPerSecond > policy.LongestSilence.TotalSeconds)
         {
             string time = (data / _bytesPerSecond).ToString("0", CultureInfo.InvariantCulture);
             throw new EtcdClusterException(EtcdError.EtcdDefragmentationSlow, member.Name, time) { Subject = member };
@@ -125,7 +124,7 @@ internal sealed class Defragmentation(
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
         foreach (EtcdMember host in new[] { leader, member }.DistinctBy(m => m.Name))
         {
-            HostSession session = await hosts.OpenAsync(host, cancellationToken);
+            HostSession session = await context.Hosts.OpenAsync(host, cancellationToken);
             await session.RunAsync("take the backup", BackupUnits.Start, BackupEndTime, cancellationToken, repeatable: true);
         }
     }
@@ -133,7 +132,7 @@ internal sealed class Defragmentation(
     // etcd writes what is in use to a new file beside the old one, and ends where the disk is full.
     private async Task RequireRoomAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
-        string path = topology.DataDirectory;
+        string path = context.Topology.DataDirectory;
         var query = new HostQuery<long>($"stat -f -c 'free|%a|%S' -- {PosixShell.Quote(path)}\n", answer =>
             answer.Rows("free", 2).FirstOrDefault() is [{ } blocks, { } size]
                 ? long.Parse(blocks, CultureInfo.InvariantCulture) * long.Parse(size, CultureInfo.InvariantCulture)

@@ -14,7 +14,6 @@ using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
@@ -25,12 +24,9 @@ namespace EtcdHa.Core.Features.Membership;
 /// quorum, and votes once it has caught up. One that leaves is taken off its host in the same run: the kubelet would restart it for
 /// ever.</summary>
 /// <param name="request">The topology as it is to be, or for a removal as it is; its one member is the one that changes.</param>
-internal sealed class ClusterMembership(
-    PlanRequest request, ClusterHosts hosts, HostRun hostRun, IRunJournal journal, IEtcdClusterClient health, RunSettings settings,
-    RunEvents events, TimeProvider clock)
+internal sealed class ClusterMembership(ClusterContext context, PlanRequest request)
 {
-    private readonly QuorumGuard _quorumGuard = new(
-        request.Topology, hosts, health, settings.QuorumGuard, new OperationLog(events.Verbose, events.Warning), clock);
+    private readonly QuorumGuard _quorumGuard = context.With(request.Topology).NewQuorumGuard();
 
     private bool _isRecorded;
 
@@ -48,8 +44,8 @@ internal sealed class ClusterMembership(
     public async Task<bool> PassesPreflightAsync(CancellationToken cancellationToken)
     {
         await RequireSafeJoinAsync(cancellationToken);
-        return await new ClusterInstaller(hosts, hostRun, journal, health, settings, clock).PassPreflightAsync(
-            request with { Settings = request.Settings with { StaleData = EtcdStaleData.MoveAside } }, events, cancellationToken);
+        return await new ClusterInstaller(context).PassPreflightAsync(
+            request with { Settings = request.Settings with { StaleData = EtcdStaleData.MoveAside } }, cancellationToken);
     }
 
     /// <summary>Whether the member's host has data of this very cluster.</summary>
@@ -66,21 +62,7 @@ internal sealed class ClusterMembership(
     public async Task<ClusterView?> JoinAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
         await RequireSafeJoinAsync(cancellationToken);
-
-        // A learner of etcd 3.4 answers nobody before it has the data.
-        RunSettings patient = settings with { HealthTimeout = catchUp > settings.HealthTimeout ? catchUp : settings.HealthTimeout };
-        var installer = new ClusterInstaller(hosts, hostRun, journal, health, patient, clock)
-        {
-            GetsData = true,
-            Ready = async token =>
-            {
-                await LockAsync(token);
-                events.Progress(Member, "Adding it as a learner");
-                var added = new LearnerAdded(Member.PeerUrl(Topology));
-                await _quorumGuard.ChangeMembersAsync(added, new Disruption(EtcdQuorumStep.Add, []), token);
-            },
-        };
-        if (!await InstallAsync(installer, checkHost: true, cancellationToken))
+        if (!await InstallAsync(AddLearnerAsync, catchUp, checkHost: true, cancellationToken))
         {
             await UndoAsync(cancellationToken);
             return null;
@@ -91,6 +73,14 @@ internal sealed class ClusterMembership(
         await _quorumGuard.ChangeMembersAsync(
             new LearnerPromoted(MemberId), new Disruption(EtcdQuorumStep.Promote, Member), cancellationToken);
         return await ObserveUntilAsync(Serves, cancellationToken);
+
+        async Task AddLearnerAsync(CancellationToken token)
+        {
+            await LockAsync(token);
+            context.Events.Progress(Member, "Adding it as a learner");
+            var added = new LearnerAdded(Member.PeerUrl(Topology));
+            await _quorumGuard.ChangeMembersAsync(added, new Disruption(EtcdQuorumStep.Add, []), token);
+        }
     }
 
     /// <summary>Has the member's peers reach it at its new address, and restarts it there. Its certificates name that address
@@ -107,7 +97,7 @@ internal sealed class ClusterMembership(
     {
         await RequireSameHostAsync(id, cancellationToken);
         await LockAsync(cancellationToken);
-        var failures = new HostFailures(events);
+        var failures = new HostFailures(context.Events);
         await RequireReachableAsync(failures.Events, cancellationToken);
         EtcdMember old = before.Members.First(m => m.Name == Member.Name);
         string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
@@ -126,9 +116,8 @@ internal sealed class ClusterMembership(
         }
 
         // It answers at the old address until it restarts.
-        events.Progress(Member, "Telling its peers");
-        var quorumGuard = new QuorumGuard(
-            before, hosts, health, settings.QuorumGuard, new OperationLog(events.Verbose, events.Warning), clock);
+        context.Events.Progress(Member, "Telling its peers");
+        QuorumGuard quorumGuard = context.With(before).NewQuorumGuard();
         var restart = new Disruption(EtcdQuorumStep.Restart, old);
         await quorumGuard.ChangeMembersAsync(new MemberMoved(id, Member.PeerUrl(Topology)), restart, cancellationToken);
         return await RestartAsync(id, cancellationToken);
@@ -141,22 +130,21 @@ internal sealed class ClusterMembership(
     public async Task<ClusterView?> RestartAsync(string id, CancellationToken cancellationToken)
     {
         MemberId = id;
-        var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock) { Ready = LockAsync };
-        return await InstallAsync(installer, checkHost: false, cancellationToken)
+        return await InstallAsync(LockAsync, catchUp: null, checkHost: false, cancellationToken)
             ? await ObserveUntilAsync(Serves, cancellationToken) : null;
     }
 
     /// <summary>Tells where members do not have the same data: that may be older than the change.</summary>
     public async Task CompareAsync(ClusterView view, CancellationToken cancellationToken)
     {
-        events.Progress(Member, "Comparing the data");
+        context.Events.Progress(Member, "Comparing the data");
         try
         {
-            await DataComparison.CheckAsync(health, view, events.Warning, cancellationToken);
+            await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken);
         }
         catch (EtcdClusterException e)
         {
-            events.HostFailed(Member, e);
+            context.Events.HostFailed(Member, e);
         }
     }
 
@@ -188,11 +176,11 @@ internal sealed class ClusterMembership(
     {
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         EtcdAlarm[] corrupt =
-            [.. (await ClusterAlarms.ListAsync(health, view, cancellationToken)).Where(a => a.Alarm == EtcdAlarmKind.Corrupt)];
+            [.. (await ClusterAlarms.ListAsync(context.Etcd, view, cancellationToken)).Where(a => a.Alarm == EtcdAlarmKind.Corrupt)];
         if (corrupt.Length > 0)
         {
-            hosts.Begin(hostRun);
-            await new ClusterAlarms(Topology, health, _quorumGuard, events).ClearAsync(corrupt, null, cancellationToken);
+            context.BeginChanges();
+            await new ClusterAlarms(context, _quorumGuard).ClearAsync(corrupt, null, cancellationToken);
         }
     }
 
@@ -205,20 +193,20 @@ internal sealed class ClusterMembership(
     {
         KubeletOptions options = KubeletOptions.Of(Topology, Member);
         await LockAsync(cancellationToken);
-        if (hosts.IsForeign(Member))
+        if (context.Hosts.IsForeign(Member))
         {
-            events.Warning($"{hosts.NameOf(Member)} belongs to another cluster now and was not changed.");
+            context.Events.Warning($"{context.Hosts.NameOf(Member)} belongs to another cluster now and was not changed.");
             return null;
         }
 
-        events.Progress(Member, "Moving its data aside");
+        context.Events.Progress(Member, "Moving its data aside");
         try
         {
-            HostSession session = await hosts.OpenAsync(Member, cancellationToken);
+            HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
             HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
             if (seen.Data.Owner == EtcdDataOwner.AnotherCluster && isForGood)
             {
-                events.Warning($"{session.HostName} was left as it is: {seen.Data.Text}.");
+                context.Events.Warning($"{session.HostName} was left as it is: {seen.Data.Text}.");
                 return null;
             }
 
@@ -241,11 +229,12 @@ internal sealed class ClusterMembership(
 
             MemberState state = await session.QueryAsync(MemberState.Query(Topology, Member, options), cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, state, settings.QuorumGuard.Stop, hostRun.Log, cancellationToken, onlyData: !isForGood);
+                session, Topology, state, context.Settings.StopTimeout, context.Run.Log, cancellationToken, onlyData: !isForGood);
         }
         catch (EtcdSshException e)
         {
-            events.Warning($"{e.Message} What {Member} has on its host stays there. Before that host runs again beside the cluster, delete "
+            context.Events.Warning(
+                $"{e.Message} What {Member} has on its host stays there. Before that host runs again beside the cluster, delete "
                 + $"{MemberSteps.ManifestPath} on it.");
             return null;
         }
@@ -258,13 +247,13 @@ internal sealed class ClusterMembership(
         using StagingLock held = StagingLock.Take(request.StagingPath);
         var folder = new StagingFolder(request.StagingPath);
         StagedTopology.Write(topology, request.StagingPath);
-        await ParallelHosts.ForEachHostAsync(
-            topology.Members.Where(m => m.Name != Member.Name), settings.ThrottleLimit, events with { HostFailed = WarnNotUpdated },
+        await context.With(context.Events with { HostFailed = WarnNotUpdated }).ForEachHostAsync(
+            topology.Members.Where(m => m.Name != Member.Name),
             async (member, token) =>
             {
                 string text = KubeadmConfigWriter.Write(topology, member);
                 folder.WriteKubeadmConfig(member, text);
-                HostSession session = await hosts.OpenAsync(member, token);
+                HostSession session = await context.Hosts.OpenAsync(member, token);
                 FileStep step = MemberSteps.KubeadmConfig(text);
                 HostState state = await session.ObserveAsync([step], token);
                 if (state.Paths[step.Path].Kind == PathKind.File)
@@ -275,7 +264,7 @@ internal sealed class ClusterMembership(
             cancellationToken);
 
         void WarnNotUpdated(EtcdMember member, Exception error)
-            => events.Warning(
+            => context.Events.Warning(
                 $"{member}: its kubeadmcfg.yaml still names the old members ({error.Message}). Install-EtcdCluster mends it.");
     }
 
@@ -284,7 +273,7 @@ internal sealed class ClusterMembership(
         MemberId = id;
         await LockAsync(cancellationToken);
         await _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
-        events.Progress(Member, "Removing it from the cluster");
+        context.Events.Progress(Member, "Removing it from the cluster");
     }
 
     // A learner that never started has no name in the list. It is of no use, and no other could join beside it.
@@ -295,18 +284,19 @@ internal sealed class ClusterMembership(
         {
             await RemoveAsync(id, onlyDead: true, cancellationToken);
             await ClearHostAsync(isForGood: false, cancellationToken);
-            await OperationRecord.EndAsync(hosts, OperationKind.MemberChange, cancellationToken);
-            events.Warning($"{Member} never started, and was taken out again: the cluster goes on without it.");
+            await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
+            context.Events.Warning($"{Member} never started, and was taken out again: the cluster goes on without it.");
         }
     }
 
     // False when the host failed, which was told.
-    private async Task<bool> InstallAsync(ClusterInstaller installer, bool checkHost, CancellationToken cancellationToken)
+    private async Task<bool> InstallAsync(
+        Func<CancellationToken, Task> ready, TimeSpan? catchUp, bool checkHost, CancellationToken cancellationToken)
     {
-        var failures = new HostFailures(events);
+        var failures = new HostFailures(context.Events);
+        var installer = new ClusterInstaller(context.With(failures.Events)) { Ready = ready, CatchUpTimeout = catchUp };
         EtcdRun? run = await installer.InstallAsync(
-            request, _ => Task.FromResult(true), checkHost, failures.Events, error => failures.Events.HostFailed(Member, error),
-            cancellationToken);
+            request, _ => Task.FromResult(true), checkHost, error => failures.Events.HostFailed(Member, error), cancellationToken);
         return run is not null && failures.Count == 0;
     }
 
@@ -314,13 +304,13 @@ internal sealed class ClusterMembership(
 
     // Returns the last view if the timeout expires.
     private Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isReached, CancellationToken cancellationToken)
-        => new Poll(clock, settings.HealthTimeout, settings.QuorumGuard.Pause).UntilAsync(
+        => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
     // The new address may be another machine's. And a member that is stopped would not start there.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
-        HostSession session = await hosts.OpenAsync(Member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
         HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
         string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
@@ -340,11 +330,11 @@ internal sealed class ClusterMembership(
     {
         var desired = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
         string script = HostQuery.Join([ReachabilityCheck.Script([(desired.Member, desired.Port)])], mayFail: true);
-        return ParallelHosts.ForEachHostAsync(
-            Topology.Members.Where(m => m.Name != Member.Name), settings.ThrottleLimit, told,
+        return context.With(told).ForEachHostAsync(
+            Topology.Members.Where(m => m.Name != Member.Name),
             async (other, token) =>
             {
-                HostSession session = await hosts.OpenAsync(other, token);
+                HostSession session = await context.Hosts.OpenAsync(other, token);
                 RemoteOutput answer = await session.RunAsync("try a connection", script, TimeSpan.FromSeconds(30), token);
                 CheckResult way = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
                 if (way.Severity == EtcdCheckSeverity.Error)
@@ -367,7 +357,7 @@ internal sealed class ClusterMembership(
     {
         var absent = new HostEtcd([], [], IsKubeletRunning: true, Manifest: null, new DataOwnership(EtcdDataOwner.None, ""));
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
-        if (RestartRule.Refusal(hosts.NameOf(Member), Member, EtcdManifest.Write(Topology, Member), absent, view) is { } refusal)
+        if (RestartRule.Refusal(context.Hosts.NameOf(Member), Member, EtcdManifest.Write(Topology, Member), absent, view) is { } refusal)
         {
             throw refusal;
         }
@@ -375,12 +365,12 @@ internal sealed class ClusterMembership(
 
     private async Task LockAsync(CancellationToken cancellationToken)
     {
-        hosts.Begin(hostRun);
+        context.BeginChanges();
         await _quorumGuard.LockAsync([Member], cancellationToken);
         if (!_isRecorded)
         {
             _isRecorded = true;
-            await OperationRecord.BeginAsync(hosts, OperationKind.MemberChange, FinishCommand, cancellationToken);
+            await OperationRecord.BeginAsync(context.Hosts, OperationKind.MemberChange, FinishCommand, cancellationToken);
         }
     }
 
@@ -389,7 +379,7 @@ internal sealed class ClusterMembership(
 
     private async Task<EtcdQuorumMember> AwaitDataAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        var poll = new Poll(clock, limit, settings.QuorumGuard.Pause);
+        Poll poll = context.StartPoll(limit);
         while (true)
         {
             ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
@@ -404,7 +394,7 @@ internal sealed class ClusterMembership(
             string how = found?.Health is { Healthy: true }
                 ? string.Create(CultureInfo.InvariantCulture, $"{has} of {desired} entries, {100 * has / Math.Max(1, desired)} %")
                 : found?.Reason ?? "the cluster does not tell of it";
-            events.Progress(Member, $"Waiting until it has the cluster's data: {how}");
+            context.Events.Progress(Member, $"Waiting until it has the cluster's data: {how}");
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(EtcdError.EtcdNotCaughtUp, Member.Name, limit.TotalSeconds, how) { Subject = Member };

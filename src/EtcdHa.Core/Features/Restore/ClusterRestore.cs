@@ -12,11 +12,9 @@ using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -28,15 +26,13 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="request">The topology as it was given; its token does not matter.</param>
 /// <param name="lost">Names of members whose hosts are gone for good.</param>
 internal sealed class ClusterRestore(
-    PlanRequest request, RestoreSource source, IReadOnlyCollection<string> lost, ClusterHosts hosts, HostRun hostRun, IRunJournal journal,
-    EtcdClusterClient health, RunSettings settings, RunEvents events, TimeProvider clock)
+    ClusterContext context, PlanRequest request, RestoreSource source, IReadOnlyCollection<string> lost)
 {
-    private readonly long _start = clock.GetTimestamp();
+    private readonly long _start = context.Clock.GetTimestamp();
     private readonly ConcurrentDictionary<string, Found> _found = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RestoreTool> _tools = new(StringComparer.Ordinal);
-    private readonly HostFailures _failures = new(events);
-    private readonly QuorumGuard _quorumGuard = new(
-        request.Topology, hosts, health, settings.QuorumGuard, new OperationLog(events.Verbose, events.Warning), clock);
+    private readonly HostFailures _failures = new(context.Events);
+    private readonly QuorumGuard _quorumGuard = context.With(request.Topology).NewQuorumGuard();
 
     private EtcdTopology _desired = request.Topology;
 
@@ -51,7 +47,7 @@ internal sealed class ClusterRestore(
     /// <summary>The file that all members' data is made of, on each host.</summary>
     private string KeptPath => UnixPath.Join(RestoreMark.Folder(_desired), "snapshot.db");
 
-    private BackupSchedule Backups => new(_desired, request.StagingPath, hosts, settings.ThrottleLimit, events);
+    private BackupSchedule Backups => new(context.With(_desired));
 
     /// <summary>The members whose hosts are there.</summary>
     private EtcdMember[] Members => [.. request.Topology.Members.Where(m => _found.ContainsKey(m.Name))];
@@ -109,7 +105,7 @@ internal sealed class ClusterRestore(
     /// <returns>Null when a host failed, which was told; the next run goes on there.</returns>
     public async Task<EtcdClusterRestore?> RunAsync(bool mayKeepRevision, CancellationToken cancellationToken)
     {
-        hosts.Begin(hostRun);
+        context.BeginChanges();
         await _quorumGuard.LockAsync(Members, cancellationToken);
 
         // The question may have been open for long: another etcd may run now than when it was asked.
@@ -123,11 +119,12 @@ internal sealed class ClusterRestore(
 
         foreach (EtcdMember member in Members)
         {
-            await LostMemberKeys.ReissueAsync(_desired, member, request.StagingPath, hosts, clock.GetUtcNow(), cancellationToken);
+            await LostMemberKeys.ReissueAsync(
+                _desired, member, request.StagingPath, context.Hosts, context.Clock.GetUtcNow(), cancellationToken);
         }
 
         RestoreRevisions revisions = Members.Select(MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
-            ?? RestoreRevisions.After(await NewestKnownAsync(cancellationToken), clock.GetUtcNow());
+            ?? RestoreRevisions.After(await NewestKnownAsync(cancellationToken), context.Clock.GetUtcNow());
         await PrepareAsync(open, revisions, mayKeepRevision, cancellationToken);
 
         // Only a running member with data keeps members without data from bootstrapping an empty cluster. So they are disabled first.
@@ -208,13 +205,12 @@ internal sealed class ClusterRestore(
     private async Task ObserveHostsAsync(CancellationToken cancellationToken)
     {
         var silent = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await ParallelHosts.ForEachHostAsync(
-            request.Topology.Members, settings.ThrottleLimit,
-            events with { HostFailed = (member, error) => silent[member.Name] = error.Message },
+        await context.With(context.Events with { HostFailed = (member, error) => silent[member.Name] = error.Message }).ForEachHostAsync(
+            request.Topology.Members,
             async (member, token) =>
             {
-                events.Progress(member, "Looking");
-                HostSession session = await hosts.OpenAsync(member, token);
+                context.Events.Progress(member, "Looking");
+                HostSession session = await context.Hosts.OpenAsync(member, token);
                 HostQuery<DataDirectoryState> data = DataDirectoryState.Query(request.Topology, member);
                 HostQuery<RestoreMark?> mark = RestoreMark.Query(request.Topology);
                 HostQuery<MemberState> state = StateOf(member, session);
@@ -259,8 +255,8 @@ internal sealed class ClusterRestore(
         => _found.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == _desired.InitialClusterToken ? mark : null;
 
     private Task<bool> PassPreflightAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
-        => new ClusterInstaller(hosts, hostRun, journal, health, settings, clock)
-            .PassPreflightAsync(request with { Topology = _desired, Members = members }, events, cancellationToken, anyData: true);
+        => new ClusterInstaller(context)
+            .PassPreflightAsync(request with { Topology = _desired, Members = members }, cancellationToken, anyData: true);
 
     // Looked at and asked once for all, just before: whoever serves by now is not ended.
     private async Task ClearStopAsync(EtcdMember[] members, CancellationToken cancellationToken)
@@ -283,7 +279,7 @@ internal sealed class ClusterRestore(
             && (state.IsRunning || (state.Kubelet.IsRunning && state.Found.Contains(state.Paths.Manifest))))];
         if (running.Length > 0)
         {
-            events.Progress(null, "Making sure that no quorum is left");
+            context.Events.Progress(null, "Making sure that no quorum is left");
             await _quorumGuard.WaitUntilSafeToStopAsync(running, cancellationToken);
         }
     }
@@ -293,9 +289,9 @@ internal sealed class ClusterRestore(
 
     private async Task StopAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         MemberState state = await session.QueryAsync(StateOf(member, session), cancellationToken);
-        await MemberRemover.StopAsync(session, state, settings.QuorumGuard.Stop, hostRun.Log, cancellationToken);
+        await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Run.Log, cancellationToken);
     }
 
     private HostQuery<MemberState> StateOf(EtcdMember member, HostSession session)
@@ -304,7 +300,7 @@ internal sealed class ClusterRestore(
     private async Task<long> NewestKnownAsync(CancellationToken cancellationToken)
     {
         DataPosition?[] found = await Task.WhenAll(Members.Where(m => _found[m.Name].Data.HasMember)
-            .Select(m => HostDatabase.PositionAsync(hosts, m, HostDatabase.PathOf(_desired), cancellationToken)));
+            .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(_desired), cancellationToken)));
         return found.Append(source.Content is null ? null : DataPosition.Of(source.Content)).Max(p => p?.Revision) ?? 0;
     }
 
@@ -315,14 +311,15 @@ internal sealed class ClusterRestore(
         await ForEachAsync(open, "Looking for etcd's restore", async (target, restorer, token) =>
         {
             await restorer.MarkAsync(IdOf(_desired), revisions, token);
-            RestoreTool tool = await RestoreTool.FindAsync(await hosts.OpenAsync(target.Member, token), target, hostRun.Log, token);
+            RestoreTool tool = await RestoreTool.FindAsync(
+                await context.Hosts.OpenAsync(target.Member, token), target, context.Run.Log, token);
             _tools[target.Member.Name] = tool.CanRaiseRevision || mayKeepRevision
                 ? tool
                 : throw new EtcdHostException(EtcdError.RestoreKeepsRevision, target.HostName, tool.Program) { Subject = target.Member };
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
         {
-            events.Warning("Revisions are not raised: a client that saw the old cluster may take new data for what it knows.");
+            context.Events.Warning("Revisions are not raised: a client that saw the old cluster may take new data for what it knows.");
         }
     }
 
@@ -331,8 +328,9 @@ internal sealed class ClusterRestore(
         RestoreSource here = source;
         if (source.Survivor is { } survivor)
         {
-            events.Progress(survivor, "Checking its data");
-            RemoteFile kept = await RemoteFile.OfAsync(await hosts.OpenAsync(survivor, cancellationToken), KeptPath, cancellationToken);
+            context.Events.Progress(survivor, "Checking its data");
+            RemoteFile kept = await RemoteFile.OfAsync(
+                await context.Hosts.OpenAsync(survivor, cancellationToken), KeptPath, cancellationToken);
             here = await source.FetchAsync(kept, request.StagingPath, cancellationToken);
         }
 
@@ -342,7 +340,7 @@ internal sealed class ClusterRestore(
         await ForEachAsync(open, "Making its new data", async (target, restorer, token) =>
         {
             await restorer.KeepOnlyOfAsync(file, token);
-            HostSession session = await hosts.OpenAsync(target.Member, token);
+            HostSession session = await context.Hosts.OpenAsync(target.Member, token);
             RestoreMark? mark = await session.QueryAsync(RestoreMark.Query(_desired), token);
             if (mark is { IsReady: true })
             {
@@ -369,27 +367,26 @@ internal sealed class ClusterRestore(
 
         Staged(_desired);
         _desired = await Backups.AdoptAsync(_desired, Members, cancellationToken);
-        var installer = new ClusterInstaller(hosts, hostRun, journal, health, settings, clock)
+        var installer = new ClusterInstaller(context.With(_failures.Events))
         {
             Started = DisarmAsync,
             TakesFirstBackup = false,
         };
         EtcdRun? run = await installer.InstallAsync(
-            request with { Topology = _desired, Members = Members }, _ => Task.FromResult(true), checkHosts: false, _failures.Events,
+            request with { Topology = _desired, Members = Members }, _ => Task.FromResult(true), checkHosts: false,
             error => _failures.Events.HostFailed(Members[0], error), cancellationToken);
         if (run is null || _failures.Count > 0)
         {
             return null;
         }
 
-        events.Progress(null, "Proving the cluster");
-        var watch = new ClusterObserver(_desired, health, hosts, clock);
-        ClusterView view = await watch.ObserveAsync([], cancellationToken);
+        context.Events.Progress(null, "Proving the cluster");
+        ClusterView view = await context.With(_desired).ObserveAsync([], cancellationToken);
         RequirePlanned(view.Quorum);
-        await DataComparison.CheckAsync(health, view, events.Warning, cancellationToken);
+        await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken);
         foreach (EtcdMember member in Members)
         {
-            await health.CallAsync(_desired, member, EtcdMaintenance.Write, cancellationToken);
+            await context.Etcd.CallAsync(_desired, member, EtcdMaintenance.Write, cancellationToken);
         }
 
         await Verified(cancellationToken);
@@ -397,11 +394,11 @@ internal sealed class ClusterRestore(
         // A run that was interrupted may have cleaned up on some hosts.
         DataPosition? restored = source.Content is { } content
             ? DataPosition.Of(content)
-            : await HostDatabase.PositionAsync(hosts, Members.MaxBy(m => MarkOf(m) is not null)!, KeptPath, cancellationToken);
+            : await HostDatabase.PositionAsync(context.Hosts, Members.MaxBy(m => MarkOf(m) is not null)!, KeptPath, cancellationToken);
         await ForEachAsync(
             Members, "Cleaning up",
             async (target, _, token)
-                => await RestoreMark.RemoveFolderAsync(await hosts.OpenAsync(target.Member, token), target.Topology, token),
+                => await RestoreMark.RemoveFolderAsync(await context.Hosts.OpenAsync(target.Member, token), target.Topology, token),
             cancellationToken);
         return new EtcdClusterRestore
         {
@@ -413,18 +410,20 @@ internal sealed class ClusterRestore(
             RestoredIndex = restored?.Index,
             RestoredTerm = restored?.Term,
             NewestKnownRevision = Math.Max(revisions.NewestKnown, restored?.Revision ?? 0),
-            Revision = (await health.HashAsync(_desired, Members[0], 0, cancellationToken)).Newest,
+            Revision = (await context.Etcd.HashAsync(_desired, Members[0], 0, cancellationToken)).Newest,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,
-            Duration = clock.GetElapsedTime(_start),
+            Duration = context.Clock.GetElapsedTime(_start),
         };
     }
 
     // A snapshot has the alarms that were on, raised by members that are no more: with NOSPACE the cluster would take no write.
     private async Task DisarmAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdEndpointHealth> rows = await new Poll(clock, settings.HealthTimeout, settings.QuorumGuard.Pause).UntilAsync(
-            () => health.CheckAsync(_desired, cancellationToken), now => now.Any(r => r.Healthy || r.Alarms.Count > 0), cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
+            () => context.Etcd.CheckAsync(_desired, cancellationToken),
+            now => now.Any(r => r.Healthy || r.Alarms.Count > 0),
+            cancellationToken);
         if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is not { } armed)
         {
             return;
@@ -437,23 +436,23 @@ internal sealed class ClusterRestore(
             throw new EtcdClusterException(EtcdError.RestoredWithoutSpace, _desired, alarms, armed.DbSize, quota) { Subject = _desired };
         }
 
-        events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
+        context.Events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
         foreach ((string id, EtcdAlarmKind alarm)
-            in await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
+            in await context.Etcd.CallAsync(_desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
         {
-            await health.CallAsync(_desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
+            await context.Etcd.CallAsync(_desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
         }
     }
 
     private Task ForEachAsync(
         IReadOnlyList<EtcdMember> members, string doing, Func<MemberTarget, DataRestorer, CancellationToken, Task> work,
         CancellationToken cancellationToken)
-        => _failures.Count > 0 ? Task.CompletedTask : ParallelHosts.ForEachHostAsync(
-            members, settings.ThrottleLimit, _failures.Events,
+        => _failures.Count > 0 ? Task.CompletedTask : context.With(_failures.Events).ForEachHostAsync(
+            members,
             async (member, token) =>
             {
-                events.Progress(member, doing);
-                HostSession session = await hosts.OpenAsync(member, token);
+                context.Events.Progress(member, doing);
+                HostSession session = await context.Hosts.OpenAsync(member, token);
                 MemberTarget target = (request with { Topology = _desired }).Target(member, session);
                 await work(target, new DataRestorer(session, target), token);
             },

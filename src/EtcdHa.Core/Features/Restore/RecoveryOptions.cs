@@ -1,6 +1,7 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -8,7 +9,7 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>Finds what could bring a cluster back, and changes nothing.</summary>
-internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, TimeProvider clock)
+internal sealed class RecoveryOptions(ClusterContext context)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(15);
 
@@ -17,8 +18,8 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
     public async Task<IReadOnlyList<EtcdRecoveryOption>> FindAsync(
         IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
     {
-        EtcdQuorum now = (await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken)).Quorum;
-        Site[] targets = await Task.WhenAll(topology.Members.Select(m => ObserveHostAsync(m, now, cancellationToken)));
+        EtcdQuorum now = (await context.ObserveAsync([], cancellationToken)).Quorum;
+        Site[] targets = await Task.WhenAll(context.Topology.Members.Select(m => ObserveHostAsync(m, now, cancellationToken)));
         if (now.HasQuorum == true)
         {
             return [.. targets.Where(s => s.Service != EtcdMemberService.Serving).Select(s => s.CanStart ? Start([s]) : Repair(s))];
@@ -26,7 +27,7 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
 
         // Whoever cannot be asked may have all its data.
         Site[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
-        bool mayServe = able.Length > topology.Members.Count / 2;
+        bool mayServe = able.Length > context.Topology.Members.Count / 2;
         ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
         IEnumerable<EtcdRecoveryOption> survivors = targets.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
         return
@@ -47,13 +48,14 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
 
     private async Task<Site> ObserveHostAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
     {
-        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
-        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(context.Topology, member);
+        HostQuery<long?> size = DataDirectoryState.SizeQuery(context.Topology);
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(context.Topology, member);
         HostQuery<Seen> all = new("", answer => new(answer.Of(data), answer.Of(size), answer.Of(etcd))) { Needs = [data, size, etcd] };
         EtcdQuorumMember? found = now.Members.FirstOrDefault(m => m.Member == member);
-        Seen? seen = await hosts.TryQueryAsync(member, all, HostTime, cancellationToken);
-        if (seen is not null && NextStartRule.DataUnavailable(hosts.NameOf(member), topology, member, seen.Etcd) is { } obstacle)
+        Seen? seen = await context.Hosts.TryQueryAsync(member, all, HostTime, cancellationToken);
+        if (seen is not null
+            && NextStartRule.DataUnavailable(context.Hosts.NameOf(member), context.Topology, member, seen.Etcd) is { } obstacle)
         {
             return new(member, found?.Service ?? EtcdMemberService.NotServing, "", null, null) { Obstacle = obstacle };
         }
@@ -61,16 +63,16 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
         return new(member, found?.Service ?? EtcdMemberService.NotServing, found?.Reason ?? "", seen?.Data, seen?.Size)
         {
             Position = seen?.Size is null || found?.Service == EtcdMemberService.Serving
-                ? null : await HostDatabase.PositionAsync(hosts, member, HostDatabase.PathOf(topology), cancellationToken),
+                ? null : await HostDatabase.PositionAsync(context.Hosts, member, HostDatabase.PathOf(context.Topology), cancellationToken),
         };
     }
 
     private EtcdRecoveryOption Start(IReadOnlyList<Site> targets) => new()
     {
-        Topology = topology,
+        Topology = context.Topology,
         Way = EtcdRecoveryWay.Start,
         Source = string.Join(", ", targets.Select(s => s.Member.Name)),
-        Has = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(topology)}")),
+        Has = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(context.Topology)}")),
         Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
     };
 
@@ -82,14 +84,14 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
     private EtcdRecoveryOption FromMember(Site target) => Of(target, EtcdRecoveryWay.RestoreFromMember) with
     {
         Loses = target.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
-        Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{topology}'",
+        Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{context.Topology}'",
     };
 
-    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, topology) is { } why
-        ? new() { Topology = topology, Way = EtcdRecoveryWay.None, Source = snapshot.Path, Has = why }
+    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, context.Topology) is { } why
+        ? new() { Topology = context.Topology, Way = EtcdRecoveryWay.None, Source = snapshot.Path, Has = why }
         : new()
         {
-            Topology = topology,
+            Topology = context.Topology,
             Way = EtcdRecoveryWay.RestoreFromSnapshot,
             Source = snapshot.Path,
             Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
@@ -99,7 +101,7 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
             Term = snapshot.Term,
             WrittenAt = new BackupFiles(snapshot.Path).Read()?.Time,
             Size = snapshot.DatabaseSize,
-            Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{topology}'"
+            Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{context.Topology}'"
                 + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -AllowUnproven"),
         };
 
@@ -107,10 +109,10 @@ internal sealed class RecoveryOptions(EtcdTopology topology, ClusterHosts hosts,
 
     private EtcdRecoveryOption Of(Site target, EtcdRecoveryWay way) => new()
     {
-        Topology = topology,
+        Topology = context.Topology,
         Way = way,
         Source = target.Member.Name,
-        Has = target.Has(topology),
+        Has = target.Has(context.Topology),
         Revision = target.Position?.Revision,
         Index = target.Position?.Index,
         Term = target.Position?.Term,

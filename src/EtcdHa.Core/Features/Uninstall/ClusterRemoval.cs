@@ -4,13 +4,11 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
 /// <summary>Takes members off their hosts, and says before what that means for the cluster.</summary>
-internal sealed class ClusterRemoval(
-    EtcdTopology topology, ClusterHosts hosts, QuorumGuard quorumGuard, int throttleLimit, RunEvents events)
+internal sealed class ClusterRemoval(ClusterContext context, QuorumGuard quorumGuard)
 {
     private readonly ConcurrentDictionary<string, MemberState> _found = new(StringComparer.Ordinal);
 
@@ -70,18 +68,18 @@ internal sealed class ClusterRemoval(
         }
         else
         {
-            await ClusterLock.AcquireAsync(hosts, [.. members.Where(m => _found[m.Name].IsPresent)], cancellationToken);
+            await ClusterLock.AcquireAsync(context.Hosts, [.. members.Where(m => _found[m.Name].IsPresent)], cancellationToken);
         }
 
-        var log = new OperationLog(events.Verbose, events.Warning);
-        await ParallelHosts.ForEachHostAsync(members.Intersect(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
-        await ParallelHosts.ForEachHostAsync(members.Except(WithoutData), throttleLimit, events, RemoveOneAsync, cancellationToken);
+        var log = context.Log;
+        await context.ForEachHostAsync(members.Intersect(WithoutData), RemoveOneAsync, cancellationToken);
+        await context.ForEachHostAsync(members.Except(WithoutData), RemoveOneAsync, cancellationToken);
 
         async Task RemoveOneAsync(EtcdMember member, CancellationToken token)
         {
-            events.Progress(member, "Removing");
-            HostSession session = await hosts.OpenAsync(member, token);
-            EtcdMemberRemoval removal = await MemberRemover.RemoveAsync(session, topology, _found[member.Name], wait, log, token);
+            context.Events.Progress(member, "Removing");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            EtcdMemberRemoval removal = await MemberRemover.RemoveAsync(session, context.Topology, _found[member.Name], wait, log, token);
             removed(removal with { QuorumEffect = removal.WasRunning ? EffectText : "" });
         }
     }
@@ -89,14 +87,14 @@ internal sealed class ClusterRemoval(
     private async Task<EtcdMember[]> FindAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         _found.Clear();
-        await ParallelHosts.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
+        await context.ForEachHostAsync(members, async (member, token) =>
         {
-            events.Progress(member, "Looking");
-            HostSession session = await hosts.OpenAsync(member, token);
-            HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
-            HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+            context.Events.Progress(member, "Looking");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            HostQuery<MemberState> state = MemberState.Query(context.Topology, member, KubeletOptions.Of(context.Topology, member));
+            HostQuery<HostEtcd> etcd = HostEtcd.Query(context.Topology, member);
             HostAnswer answer = await session.QueryAsync([state, etcd], token);
-            _found[member.Name] = NextStartRule.ForRemoval(session.HostName, topology, member, answer.Of(etcd)) is { } refusal
+            _found[member.Name] = NextStartRule.ForRemoval(session.HostName, context.Topology, member, answer.Of(etcd)) is { } refusal
                 ? throw refusal
                 : answer.Of(state);
         }, cancellationToken);

@@ -1,5 +1,5 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -69,8 +69,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
             return;
         }
 
-        await using EtcdClusterClient health = cluster.Client();
-        EtcdBackup backup = await cluster.Backup(health).TakeAsync(_path, cancellationToken);
+        EtcdBackup backup = await new ClusterBackup(cluster.Context, cluster.Members).TakeAsync(_path, cancellationToken);
         if (CopyCommand is { } command)
         {
             string? problem = await cluster.Pipeline.CallAsync(command, backup.Path);

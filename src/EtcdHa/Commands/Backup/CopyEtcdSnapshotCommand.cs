@@ -1,5 +1,5 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -51,8 +51,8 @@ public sealed class CopyEtcdSnapshotCommand : ClusterCommand
     {
         if (await cluster.Pipeline.ShouldProcessAsync(_folder, $"Copy the newest backups that the hosts of {cluster.Topology} took"))
         {
-            await using EtcdClusterClient health = cluster.Client();
-            await cluster.Backup(health).DownloadAsync(_folder, Newest, cluster.Pipeline.WriteObject, cancellationToken);
+            await new ClusterBackup(cluster.Context, cluster.Members).DownloadAsync(
+                _folder, Newest, cluster.Pipeline.WriteObject, cancellationToken);
         }
     }
 }

@@ -2,7 +2,6 @@ using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Config;
@@ -139,10 +138,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, HostsAtOnce, "Asking the members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);
-            await using EtcdClusterClient health = cluster.Client();
-            ClusterView view = await cluster.ObserveAsync(health, [], cancellationToken);
+            ClusterView view = await cluster.Context.ObserveAsync([], cancellationToken);
             Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotVerifier.CompareAsync(
-                health, view, snapshot, warning => pipeline.WriteWarning($"{snapshot.Path}: {warning}"), cancellationToken);
+                cluster.Etcd, view, snapshot, warning => pipeline.WriteWarning($"{snapshot.Path}: {warning}"), cancellationToken);
             async Task<EtcdSnapshotBoot?> StartAsync(EtcdSnapshot snapshot)
             {
                 EtcdMember member = HostOf(view);

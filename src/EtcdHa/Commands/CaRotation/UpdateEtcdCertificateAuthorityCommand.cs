@@ -1,6 +1,5 @@
 using System.Net;
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
@@ -146,22 +145,12 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
         EtcdAuthorityPass? begun, CancellationToken cancellationToken)
     {
         EtcdTopology topology = cluster.Topology;
-        var settings = new RotationSettings
-        {
-            IsRollback = Undo,
-            KeyAlgorithm = KeyAlgorithm,
-            KnownClients = KnownClient,
-            ThrottleLimit = ThrottleLimit,
-        };
+        var request = new RotationRequest { IsRollback = Undo, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient };
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        await using EtcdClusterClient health = cluster.Client();
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, new QuorumGuardSettings { Health = time });
-        using CertificateRenewal renewal = cluster.Renewal(
-            topology, new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = time });
+        ClusterContext context = cluster.Begin(ThisRun, new() { HealthTimeout = time });
+        using CertificateRenewal renewal = cluster.Renewal(topology, time);
         bool isRecorded = false;
-        var rotation = new CaRotator(
-            topology, cluster.StagingPath, cluster.Hosts, health, quorumGuard, renewal, clients, settings, cluster.Events,
-            cluster.Pipeline.WriteObject, TimeProvider.System)
+        var rotation = new CaRotator(context, request, renewal, clients, cluster.Pipeline.WriteObject)
         {
             Save = SkipSnapshot ? null : token => cluster.SaveFirstAsync(topology, [], token),
             Record = RecordAsync,
@@ -197,7 +186,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
             throw new EtcdClusterException(EtcdError.AuthorityPassRefused, passes[0], "another run went on with it meanwhile");
         }
 
-        await quorumGuard.LockAsync(topology.Members, cancellationToken);
+        await context.NewQuorumGuard().LockAsync(topology.Members, cancellationToken);
         if (begun is not null)
         {
             await RecordAsync(cancellationToken);

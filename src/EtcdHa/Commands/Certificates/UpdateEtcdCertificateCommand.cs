@@ -84,13 +84,8 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
     {
         EtcdTopology topology = Desired(cluster);
         EtcdMember[] members = [.. topology.Members.Where(m => cluster.Members.Any(chosen => chosen.Name == m.Name))];
-        var settings = new RenewalSettings
-        {
-            ThrottleLimit = ThrottleLimit,
-            HealthTime = TimeSpan.FromSeconds(HealthTimeoutSec),
-            IsTopologyNew = KeyAlgorithm is not null || AddSan.Length > 0,
-        };
-        using CertificateRenewal renewal = cluster.Renewal(topology, settings);
+        using CertificateRenewal renewal = cluster.Renewal(
+            topology, TimeSpan.FromSeconds(HealthTimeoutSec), isTopologyNew: KeyAlgorithm is not null || AddSan.Length > 0);
         IReadOnlyList<MemberRenewal> found = await renewal.ObserveAsync(
             members, Name ?? KubeadmCertificates.LeafNames, Within, cluster.Events, cancellationToken);
         if (found.Count < members.Length)
@@ -182,8 +177,7 @@ public sealed class UpdateEtcdCertificateCommand : ClusterCommand
             return requested.Length == 0;
         }
 
-        await using EtcdClusterClient health = cluster.Client();
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, new QuorumGuardSettings());
+        QuorumGuard quorumGuard = cluster.Begin(ThisRun).NewQuorumGuard();
         await quorumGuard.LockAsync([.. renewed.Select(r => r.Member)], cancellationToken);
         if (!await renewal.RenewAllAsync(renewed, cluster.Pipeline.WriteObject, cluster.Events, cancellationToken))
         {

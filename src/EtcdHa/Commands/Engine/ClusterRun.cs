@@ -11,17 +11,15 @@ namespace EtcdHa.Commands;
 internal sealed class ClusterRun(
     ClusterWork cluster, RunIdentity identity, int kubeletTimeout, int healthTimeout, bool mayLoseQuorum)
 {
-    /// <summary>As <see cref="QuorumGuardSettings.ChecksV2Store"/>.</summary>
+    /// <summary>As <see cref="OperationSettings.ChecksV2Store"/>.</summary>
     public bool ChecksV2Store { get; init; }
 
     /// <param name="row">Given every step's result as it ends; null: nobody.</param>
     public async Task<EtcdRun> RunAsync(EtcdPlan plan, Action<EtcdPlanStepResult>? row, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        HostRun hostRun = cluster.RunOf(identity.On(plan.Topology, PlanDocument.Sha256(plan)));
-        using var journal = new RunJournal(hostRun, TimeProvider.System);
-        var runner = new PlanRunner(cluster.Hosts, hostRun, journal, health, Settings, TimeProvider.System);
-        EtcdRun run = await runner.RunAsync(plan, cluster.Events with { StepEnded = row ?? (_ => { }) }, cancellationToken);
+        ClusterContext context = cluster.ContextFor(identity.On(plan.Topology, PlanDocument.Sha256(plan)), Settings);
+        var runner = new PlanRunner(context.With(context.Events with { StepEnded = row ?? (_ => { }) }));
+        EtcdRun run = await runner.RunAsync(plan, cancellationToken);
         RecordCaKeyHost(run);
         return run;
     }
@@ -30,15 +28,11 @@ internal sealed class ClusterRun(
     public async Task<EtcdRun?> InstallAsync(
         EtcdPlanSettings settings, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        HostRun hostRun = cluster.RunOf(identity.On(cluster.Topology));
-        using var journal = new RunJournal(hostRun, TimeProvider.System);
-        var installer = new ClusterInstaller(cluster.Hosts, hostRun, journal, health, Settings, TimeProvider.System);
+        var installer = new ClusterInstaller(cluster.ContextFor(identity.On(cluster.Topology), Settings));
         EtcdRun? run = await installer.InstallAsync(
             cluster.Request(settings),
             mayRun,
             checkHosts,
-            cluster.Events,
             error => cluster.Pipeline.WriteError(ErrorRecords.From(error, cluster.Topology)),
             cancellationToken);
         RecordCaKeyHost(run);
@@ -54,17 +48,11 @@ internal sealed class ClusterRun(
         }
     }
 
-    private RunSettings Settings => new()
+    private OperationSettings Settings => new()
     {
-        ThrottleLimit = cluster.ThrottleLimit,
         KubeletTimeout = TimeSpan.FromSeconds(kubeletTimeout),
         HealthTimeout = TimeSpan.FromSeconds(healthTimeout),
-        QuorumGuard = new QuorumGuardSettings
-        {
-            Health = TimeSpan.FromSeconds(healthTimeout),
-            MayLoseQuorum = mayLoseQuorum,
-            ChecksV2Store = ChecksV2Store,
-        },
-        ModuleVersion = typeof(ClusterRun).Assembly.GetName().Version?.ToString(3) ?? "",
+        MayLoseQuorum = mayLoseQuorum,
+        ChecksV2Store = ChecksV2Store,
     };
 }

@@ -37,6 +37,8 @@ internal sealed class ClusterWork(
 
     private readonly Dictionary<string, HostProgress.Child> _progress = [];
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
+    private readonly List<RunJournal> _journals = [];
+    private EtcdClusterClient? _etcd;
 
     public EtcdTopology Topology => topology;
     public IReadOnlyList<EtcdMember> Members => members;
@@ -46,6 +48,17 @@ internal sealed class ClusterWork(
 
     public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
 
+    /// <summary>The client for etcd's API. It connects directly unless the topology sets throughSsh, and through SSH if that
+    /// fails.</summary>
+    public EtcdClusterClient Etcd => _etcd ??= NewClient();
+
+    /// <summary>The context of an operation that only reads.</summary>
+    public ClusterContext Context => new(topology, stagingPath, Hosts, Etcd)
+    {
+        Settings = new() { ThrottleLimit = throttleLimit },
+        Events = Events,
+    };
+
     /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
     public ClusterGuard? Guard { get; private set; }
 
@@ -54,7 +67,7 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
-        Guard = new(topology, stagingPath, request, Hosts, Client, throttleLimit, TimeProvider.System);
+        Guard = new(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
         await Guard.CheckAsync(cancellationToken);
         if (run is not null)
         {
@@ -152,27 +165,35 @@ internal sealed class ClusterWork(
     /// <summary>Asks the members with a certificate of the caller's, directly or through SSH.</summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
-    /// <summary>Talks to the members: directly unless the topology sets throughSsh, and through SSH if that fails.</summary>
-    public EtcdClusterClient Client() => new(ProbeWithFallback(), Hosts, stagingPath, AnswerTime);
+    /// <summary>The context of an operation that changes hosts. The operation decides when the changes begin.</summary>
+    /// <param name="identity">The run, already on its cluster.</param>
+    /// <param name="settings">The operation's limits, apart from the throttle limit.</param>
+    public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
+    {
+        HostRun run = RunOf(identity);
+        _journals.Add(new RunJournal(run, TimeProvider.System));
+        return Context with { Run = run, Journal = _journals[^1], Settings = settings with { ThrottleLimit = throttleLimit } };
+    }
+
+    /// <summary>As <see cref="ContextFor"/>, and the hosts may be changed from now on.</summary>
+    public ClusterContext Begin(RunIdentity identity, OperationSettings? settings = null)
+    {
+        ClusterContext context = ContextFor(identity.On(topology), settings ?? new());
+        context.BeginChanges();
+        return context;
+    }
 
     /// <summary>Renews certificates of the members.</summary>
     /// <param name="desired">The topology that says what they are to be.</param>
-    public CertificateRenewal Renewal(EtcdTopology desired, RenewalSettings settings) => new(
-        desired, stagingPath, Hosts, new ServedCertificates(connector, directFirst: !topology.ThroughSsh), ProbeWithFallback(), settings,
-        new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
-
-    /// <summary>The hosts may be changed from now on.</summary>
-    public void Begin(RunIdentity identity) => Hosts.Begin(RunOf(identity.On(topology)));
-
-    /// <summary>The door to the cluster's etcds. The hosts may be changed from now on.</summary>
-    /// <param name="health">Talks to the members.</param>
-    /// <param name="identity">Who disturbs them.</param>
-    /// <param name="settings">Limits.</param>
-    public QuorumGuard QuorumGuard(EtcdClusterClient health, RunIdentity identity, QuorumGuardSettings settings)
+    /// <param name="healthTimeout">The time that the members have to be healthy again.</param>
+    /// <param name="isTopologyNew">As <see cref="CertificateRenewal.IsTopologyNew"/>.</param>
+    public CertificateRenewal Renewal(EtcdTopology desired, TimeSpan healthTimeout, bool isTopologyNew = false) => new(
+        Context with { Topology = desired, Settings = Context.Settings with { HealthTimeout = healthTimeout } },
+        new ServedCertificates(connector, directFirst: !topology.ThroughSsh),
+        ProbeWithFallback())
     {
-        Begin(identity);
-        return new(topology, Hosts, health, settings, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
-    }
+        IsTopologyNew = isTopologyNew,
+    };
 
     /// <summary>Writes how some members are.</summary>
     /// <param name="chosen">The topology's members; null: all that it or the cluster has.</param>
@@ -183,28 +204,24 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>The alarms that are raised now.</summary>
-    public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(EtcdClusterClient health, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(CancellationToken cancellationToken)
     {
-        ClusterView view = await ObserveAsync(health, [], cancellationToken);
-        return [.. (await ClusterAlarms.ListAsync(health, view, cancellationToken)).Select(a => a with { StagingPath = stagingPath })];
+        ClusterView view = await Context.ObserveAsync([], cancellationToken);
+        return [.. (await ClusterAlarms.ListAsync(Etcd, view, cancellationToken)).Select(a => a with { StagingPath = stagingPath })];
     }
 
     /// <summary>How the members' data stands beside each other.</summary>
-    public async Task<IReadOnlyList<EtcdDataComparison>> CompareDataAsync(EtcdClusterClient health, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdDataComparison>> CompareDataAsync(CancellationToken cancellationToken)
     {
-        ClusterView view = await ObserveAsync(health, [], cancellationToken);
+        ClusterView view = await Context.ObserveAsync([], cancellationToken);
         return
         [
-            .. (await DataComparison.CompareAsync(health, view, cancellationToken)).Select(row => row with { StagingPath = stagingPath }),
+            .. (await DataComparison.CompareAsync(Etcd, view, cancellationToken)).Select(row => row with { StagingPath = stagingPath }),
         ];
     }
 
-    /// <summary>Saves the data of the members this works on.</summary>
-    public ClusterBackup Backup(EtcdClusterClient health)
-        => new(topology, members, Hosts, health, throttleLimit, Events, TimeProvider.System);
-
     /// <summary>The backups that the hosts take by themselves.</summary>
-    public BackupSchedule Backups() => new(topology, stagingPath, Hosts, throttleLimit, Events);
+    public BackupSchedule Backups() => new(Context);
 
     /// <summary>Writes how they go.</summary>
     /// <param name="current">The topology with the schedule that is recorded now.</param>
@@ -214,21 +231,18 @@ internal sealed class ClusterWork(
         pipeline.WriteObject(schedule with { StagingPath = stagingPath });
     }
 
-    public Defragmentation Defragmentation(QuorumGuard quorumGuard, DefragmentationSettings settings)
-        => new(topology, Hosts, quorumGuard, settings, Events, TimeProvider.System);
-
     /// <summary>Saves the cluster's data into the staging folder, and proves it.</summary>
     /// <param name="without">Members whose data is not taken.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
-    public async Task SaveAsync(EtcdClusterClient health, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
+    public async Task SaveAsync(IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> rows = await Etcd.CheckAsync(topology, cancellationToken);
         EtcdMember source = rows.Where(r => without.All(m => m.Name != r.Member!.Name))
             .MaxBy(r => (r.HasQuorum == true, r.IsLeader == true))!.Member!;
         SafetySnapshots snapshots = new StagingFolder(stagingPath).Snapshots;
         string path = snapshots.Prepare(DateTimeOffset.UtcNow);
         Report(source, "Saving a snapshot");
-        EtcdSnapshot saved = await SnapshotDownload.SaveAsync(health, topology, source, path, null, cancellationToken);
+        EtcdSnapshot saved = await SnapshotDownload.SaveAsync(Etcd, topology, source, path, null, cancellationToken);
         if (saved.Findings is [{ } damage, ..])
         {
             File.Delete(path);
@@ -247,10 +261,9 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
     public async Task SaveFirstAsync(object subject, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = Client();
         try
         {
-            await SaveAsync(health, without, cancellationToken);
+            await SaveAsync(without, cancellationToken);
         }
         catch (EtcdHaException e)
         {
@@ -276,10 +289,6 @@ internal sealed class ClusterWork(
             (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
             cancellationToken);
 
-    /// <summary>Looks at the running cluster, and at the hosts of some members.</summary>
-    public Task<ClusterView> ObserveAsync(EtcdClusterClient health, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
-        => new ClusterObserver(topology, health, Hosts, TimeProvider.System).ObserveAsync(members, cancellationToken);
-
     /// <summary>Records a change in the operator's topology file, or warns that the file cannot be written.</summary>
     public void FollowFile(Func<EtcdTopology, EtcdTopology> change)
         => TopologyRecorder.RecordInFile(topology, stagingPath, change, pipeline.WriteWarning);
@@ -298,6 +307,8 @@ internal sealed class ClusterWork(
         }
 
         _parent.Complete();
+        _journals.ForEach(journal => journal.Dispose());
+        await (_etcd?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Hosts.DisposeAsync();
     }
 
@@ -342,6 +353,8 @@ internal sealed class ClusterWork(
         async (host, token) =>
             ApiServerOn(host, await HostSession.OpenAsync(connector, targets.Resolve(host, topology), run, token), timeout),
         timeout, Events, TimeProvider.System);
+
+    private EtcdClusterClient NewClient() => new(ProbeWithFallback(), Hosts, stagingPath, AnswerTime);
 
     private HealthProbe ProbeWithFallback() => new(new EtcdHealthClient(), connector, targets, directFirst: !topology.ThroughSsh);
 

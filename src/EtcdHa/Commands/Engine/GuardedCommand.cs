@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Errors;
 
@@ -72,20 +71,18 @@ public abstract class GuardedCommand : HostCommand
             {
                 await using var cluster = new ClusterWork(
                     group.Key.Topology, members, group.Key.Staging, ThrottleLimit, Activity, pipeline, Connector(pipeline), Targets);
-                await using EtcdClusterClient health = cluster.Client();
                 ClusterView view = await MemberStop.AwaitAsync(
-                    cluster.QuorumGuard(health, ThisRun, new()), members, TimeSpan.FromSeconds(HealthTimeoutSec), TimeProvider.System,
+                    cluster.Begin(ThisRun).NewQuorumGuard(), members, TimeSpan.FromSeconds(HealthTimeoutSec), TimeProvider.System,
                     cancellationToken);
-                await DataComparison.CheckStartedAsync(health, view, members, pipeline.WriteWarning, cancellationToken);
+                await DataComparison.CheckStartedAsync(cluster.Etcd, view, members, pipeline.WriteWarning, cancellationToken);
             });
         }
     }
 
     private async Task RollAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
         await cluster.RollAsync(quorumGuard, cluster.Members, async (member, token) =>
         {
             HostSession session = await cluster.Hosts.OpenAsync(member, token);

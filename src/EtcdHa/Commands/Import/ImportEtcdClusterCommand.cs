@@ -182,8 +182,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             topology = topology with { Path = new StagingFolder(_staging).TopologyPath };
             await using var work = new ClusterWork(
                 topology, topology.Members, _staging, ThrottleLimit, "Comparing", pipeline, connector, targets);
-            WarnOfDifferences(pipeline, await new ClusterComparer(work.Hosts, null, ThrottleLimit, TimeProvider.System)
-                .CompareAsync(work.Request(new()), work.Events, cancellationToken));
+            WarnOfDifferences(pipeline, await new ClusterComparer(work.Context) { SkipsMembers = true }
+                .CompareAsync(work.Request(new()), cancellationToken));
             pipeline.WriteObject(topology);
         }
         finally

@@ -69,11 +69,8 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
                 + $"{pass} was begun last. Update-EtcdCertificateAuthority goes on with it, with -Undo back to the old one.");
         }
 
-        await using EtcdClusterClient health = cluster.Client();
-        var comparer = new ClusterComparer(
-            cluster.Hosts, SkipMembership ? null : health, cluster.ThrottleLimit, TimeProvider.System);
-        IReadOnlyList<EtcdDifference> differences =
-            await comparer.CompareAsync(cluster.Request(Settings), events, cancellationToken);
+        var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };
+        IReadOnlyList<EtcdDifference> differences = await comparer.CompareAsync(cluster.Request(Settings), cancellationToken);
         _isSame &= differences.Count == 0 && !hasFailed;
         cluster.Pipeline.WriteObjects(Quiet ? [] : differences);
     }

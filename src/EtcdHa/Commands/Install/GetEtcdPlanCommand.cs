@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
@@ -35,9 +34,8 @@ public sealed class GetEtcdPlanCommand : PlanCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        var planner = new ClusterPlanner(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System);
-        Planned planned = await planner.PlanAsync(cluster.Request(Settings), cluster.Events, cancellationToken);
+        var planner = new ClusterPlanner(cluster.Context);
+        Planned planned = await planner.PlanAsync(cluster.Request(Settings), cancellationToken);
         if (planned.Plan is { } plan)
         {
             foreach (string warning in plan.Warnings)

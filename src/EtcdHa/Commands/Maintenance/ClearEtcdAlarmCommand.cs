@@ -48,8 +48,7 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        IReadOnlyList<EtcdAlarm> raised = await cluster.AlarmsAsync(health, cancellationToken);
+        IReadOnlyList<EtcdAlarm> raised = await cluster.AlarmsAsync(cancellationToken);
         bool makesRoom = Recover && raised.Any(a => a.Alarm == EtcdAlarmKind.NoSpace);
         string effect = (makesRoom ? "Compact, defragment each database, and clear the alarms " : "Clear the alarms ")
             + string.Join(", ", raised);
@@ -58,10 +57,11 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
             return;
         }
 
-        var limits = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, limits);
-        var alarms = new ClusterAlarms(cluster.Topology, health, quorumGuard, cluster.Events);
-        Defragmentation defragmentation = cluster.Defragmentation(quorumGuard, new() { Pause = TimeSpan.Zero });
+        var limits = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        ClusterContext context = cluster.Begin(ThisRun, limits);
+        QuorumGuard quorumGuard = context.NewQuorumGuard();
+        var alarms = new ClusterAlarms(context, quorumGuard);
+        var defragmentation = new Defragmentation(context, quorumGuard, new() { Pause = TimeSpan.Zero });
         await alarms.ClearAsync(raised, Recover ? MakeRoomAsync : null, cancellationToken);
 
         Task MakeRoomAsync(CancellationToken token) => alarms.MakeRoomAsync(

@@ -1,5 +1,3 @@
-using EtcdHa.Core.Engine;
-
 namespace EtcdHa.Commands;
 
 /// <summary>Tells whether the members of a running cluster have the same data: each hashes all its keys at one revision.</summary>
@@ -28,7 +26,6 @@ public sealed class CompareEtcdDataCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        cluster.Pipeline.WriteObjects(await cluster.CompareDataAsync(health, cancellationToken));
+        cluster.Pipeline.WriteObjects(await cluster.CompareDataAsync(cancellationToken));
     }
 }

@@ -1,5 +1,3 @@
-using EtcdHa.Core.Engine;
-
 namespace EtcdHa.Commands;
 
 /// <summary>Shows the alarms that are raised in a running cluster: which member each is about, what it means, and what to do.</summary>
@@ -21,7 +19,6 @@ public sealed class GetEtcdAlarmCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        cluster.Pipeline.WriteObjects(await cluster.AlarmsAsync(health, cancellationToken));
+        cluster.Pipeline.WriteObjects(await cluster.AlarmsAsync(cancellationToken));
     }
 }

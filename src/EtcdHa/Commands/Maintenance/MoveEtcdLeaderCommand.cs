@@ -1,7 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Commands;
 
@@ -31,8 +30,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        var watch = new ClusterObserver(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
+        var watch = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
         ClusterView view = await watch.ObserveAsync([], cancellationToken);
         if (view.Quorum.Leader == To && To is not null)
         {
@@ -44,7 +42,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
         string effect = $"Hand the leadership to {To ?? "another member"}";
         if (await cluster.Pipeline.ShouldProcessAsync(leader, effect))
         {
-            await LeaderMove.RunAsync(health, view, [], To, cluster.Pipeline.WriteVerbose, cancellationToken);
+            await LeaderMove.RunAsync(cluster.Etcd, view, [], To, cluster.Pipeline.WriteVerbose, cancellationToken);
             ClusterView after = await watch.ObserveAsync([], cancellationToken);
             cluster.Pipeline.WriteObject(after.Quorum with { StagingPath = cluster.StagingPath });
         }

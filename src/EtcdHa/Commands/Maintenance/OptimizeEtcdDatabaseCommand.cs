@@ -63,25 +63,25 @@ public sealed class OptimizeEtcdDatabaseCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var settings = new DefragmentationSettings
+        var policy = new DefragmentationPolicy
         {
             FreePercent = MinimumFreePercent,
             Free = MinimumFree,
             Pause = TimeSpan.FromSeconds(PauseSec),
             IsOffline = Offline,
         };
-        await using EtcdClusterClient health = cluster.Client();
-        ClusterView view = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
+        ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
         EtcdDefragmentation[] found = [.. cluster.Members.Select(m => Defragmentation.Of(view, m))];
-        cluster.Pipeline.WriteObjects(found.Where(d => !settings.IsWorthIt(d)).Select(Staged));
-        Dictionary<string, EtcdDefragmentation> worthIt = found.Where(settings.IsWorthIt).ToDictionary(d => d.Member.Name);
+        cluster.Pipeline.WriteObjects(found.Where(d => !policy.IsWorthIt(d)).Select(Staged));
+        Dictionary<string, EtcdDefragmentation> worthIt = found.Where(policy.IsWorthIt).ToDictionary(d => d.Member.Name);
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(
-            [.. found.Where(settings.IsWorthIt).Select(d => d.Member)],
+            [.. found.Where(policy.IsWorthIt).Select(d => d.Member)],
             m => $"Defragment its database of {EtcdHealthText.Size(worthIt[m.Name].SizeBefore)}, {worthIt[m.Name].FreePercent} % free");
         if (chosen.Count > 0)
         {
-            var limits = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-            Defragmentation work = cluster.Defragmentation(cluster.QuorumGuard(health, ThisRun, limits), settings);
+            var limits = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+            ClusterContext context = cluster.Begin(ThisRun, limits);
+            var work = new Defragmentation(context, context.NewQuorumGuard(), policy);
             await work.RunAsync(chosen, row => cluster.Pipeline.WriteObject(Staged(row)), cancellationToken);
         }
 

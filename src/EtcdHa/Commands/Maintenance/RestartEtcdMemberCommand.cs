@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
@@ -47,9 +46,8 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
             return;
         }
 
-        await using EtcdClusterClient health = cluster.Client();
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
         await cluster.RollAsync(quorumGuard, chosen, async (member, token) =>
         {
             HostSession session = await cluster.Hosts.OpenAsync(member, token);

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Status;
 
 namespace EtcdHa.Commands;
@@ -33,8 +32,7 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        ClusterView before = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
+        ClusterView before = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
         var startable = new List<EtcdMember>();
 
         // After one that fails no other is touched: those that are sure to start come first, and those whose hosts do not answer last.
@@ -62,14 +60,14 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
         }
 
         TimeSpan limit = TimeSpan.FromSeconds(HealthTimeoutSec);
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, new QuorumGuardSettings { Health = limit });
+        QuorumGuard quorumGuard = cluster.Begin(ThisRun, new() { HealthTimeout = limit }).NewQuorumGuard();
         await cluster.RollAsync(quorumGuard, chosen, async (member, token) =>
             await MemberStop.StartAsync(quorumGuard, await cluster.Hosts.OpenAsync(member, token), member, token), cancellationToken);
         ClusterView view = await MemberStop.AwaitAsync(quorumGuard, chosen, limit, TimeProvider.System, cancellationToken);
         if (before.Quorum.HasQuorum != true)
         {
             // With a quorum, the quorum guard has compared each member already.
-            await DataComparison.CheckStartedAsync(health, view, chosen, cluster.Pipeline.WriteWarning, cancellationToken);
+            await DataComparison.CheckStartedAsync(cluster.Etcd, view, chosen, cluster.Pipeline.WriteWarning, cancellationToken);
         }
 
         await cluster.WriteMembersAsync(view, chosen, cancellationToken);

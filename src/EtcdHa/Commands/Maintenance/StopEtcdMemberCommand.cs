@@ -45,8 +45,7 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        ClusterView before = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
+        ClusterView before = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
         string effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, cluster.Members), before, TimeSpan.Zero).Text;
         IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => $"Stop etcd until Start-EtcdMember ({effect})");
         if (chosen.Count == 0)
@@ -54,8 +53,8 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
             return;
         }
 
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
         await quorumGuard.WaitUntilSafeToStopAsync(chosen, cancellationToken);
         await ParallelHosts.ForEachHostAsync(chosen, ThrottleLimit, cluster.Events, async (member, token) =>
         {

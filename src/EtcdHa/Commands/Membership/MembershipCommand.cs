@@ -3,7 +3,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
@@ -59,8 +58,7 @@ public abstract class MembershipCommand : PlanCommand
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
     private protected static async Task<EtcdQuorum> ListAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        EtcdQuorum found = (await cluster.ObserveAsync(health, [], cancellationToken)).Quorum;
+        EtcdQuorum found = (await cluster.Context.ObserveAsync([], cancellationToken)).Quorum;
         return found.IsListKnown ? found
             : throw new EtcdClusterException(
                 EtcdError.EtcdMembersUnknown, cluster.Topology, string.Join("; ", found.Problems)) { Subject = found };
@@ -108,21 +106,9 @@ public abstract class MembershipCommand : PlanCommand
     /// <param name="work">Gives false when it failed, which was told.</param>
     private protected async Task WorkAsync(ClusterWork cluster, string finishCommand, Func<ClusterMembership, Task<bool>> work)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        HostRun hostRun = cluster.RunOf(ThisRun.On(cluster.Topology));
-        using var journal = new RunJournal(hostRun, TimeProvider.System);
-        TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        var settings = new RunSettings
-        {
-            ThrottleLimit = ThrottleLimit,
-            HealthTimeout = time,
-            QuorumGuard = new QuorumGuardSettings { Health = time, MayLoseQuorum = MayLoseQuorum },
-        };
-        var membership = new ClusterMembership(
-            cluster.Request(Settings), cluster.Hosts, hostRun, journal, health, settings, cluster.Events, TimeProvider.System)
-        {
-            FinishCommand = finishCommand,
-        };
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = MayLoseQuorum };
+        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), settings);
+        var membership = new ClusterMembership(context, cluster.Request(Settings)) { FinishCommand = finishCommand };
         bool isDone = false;
         try
         {
@@ -130,7 +116,7 @@ public abstract class MembershipCommand : PlanCommand
         }
         finally
         {
-            hostRun.HasFailed = !isDone;
+            context.Run.HasFailed = !isDone;
         }
     }
 

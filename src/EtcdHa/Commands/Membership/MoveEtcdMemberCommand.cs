@@ -66,8 +66,7 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
             else
             {
                 EtcdTopology before = cluster.Topology.WithSans([member], [moved.Address]) with { ClusterId = now.ClusterId };
-                var settings = new RenewalSettings { ThrottleLimit = ThrottleLimit, HealthTime = TimeSpan.FromSeconds(HealthTimeoutSec) };
-                using CertificateRenewal certificates = work.Renewal(before, settings);
+                using CertificateRenewal certificates = work.Renewal(before, TimeSpan.FromSeconds(HealthTimeoutSec));
                 view = await membership.MoveAsync(found.Id!, before, certificates, cancellationToken);
             }
 

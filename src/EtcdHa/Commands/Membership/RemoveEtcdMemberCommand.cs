@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
@@ -133,9 +132,8 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
             return;
         }
 
-        await using EtcdClusterClient health = cluster.Client();
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(HealthTimeoutSec) };
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
+        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
         await quorumGuard.LockAsync([], cancellationToken);
         ClusterView view = await quorumGuard.ChangeMembersAsync(
             new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, []) { OtherId = id }, cancellationToken);

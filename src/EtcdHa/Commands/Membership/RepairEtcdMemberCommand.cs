@@ -1,7 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
@@ -182,8 +181,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
     private static async Task<bool> HasOtherDataAsync(ClusterWork cluster, EtcdMember member, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        return (await cluster.CompareDataAsync(health, cancellationToken))
+        return (await cluster.CompareDataAsync(cancellationToken))
             .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Differs);
     }
 }

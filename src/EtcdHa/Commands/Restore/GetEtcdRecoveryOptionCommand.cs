@@ -1,5 +1,4 @@
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Paths;
 
@@ -39,8 +38,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        var options = new RecoveryOptions(cluster.Topology, cluster.Hosts, health, TimeProvider.System);
+        var options = new RecoveryOptions(cluster.Context);
         IReadOnlyList<EtcdRecoveryOption> found = await options.FindAsync(Snapshots(cluster, cancellationToken), cancellationToken);
         foreach (EtcdRecoveryOption option in found)
         {

@@ -1,9 +1,7 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -109,25 +107,15 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
             StagedTopology.RefuseForeign(topology, cluster.StagingPath);
         }
 
-        await using EtcdClusterClient health = cluster.Client();
-        HostRun hostRun = cluster.RunOf(ThisRun.On(topology));
-        using var journal = new RunJournal(hostRun, TimeProvider.System);
         TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        var settings = new RunSettings
-        {
-            ThrottleLimit = ThrottleLimit,
-            HealthTimeout = time,
-            QuorumGuard = new QuorumGuardSettings { Health = time },
-        };
+        ClusterContext context = cluster.ContextFor(ThisRun.On(topology), new() { HealthTimeout = time });
         PlanRequest request = cluster.Request(Settings) with
         {
             Topology = RecordedSettings.Apply(
                 StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)), cluster.StagingPath),
         };
-        await using RestoreApiServers apiServers = cluster.RestoreApiServers(request.Topology, hostRun, time);
-        var restore = new ClusterRestore(
-            request, source, LostMember, cluster.Hosts, hostRun, journal, health, settings, cluster.Events,
-            TimeProvider.System)
+        await using RestoreApiServers apiServers = cluster.RestoreApiServers(request.Topology, context.Run, time);
+        var restore = new ClusterRestore(context, request, source, LostMember)
         {
             Staged = desired => cluster.FollowFile(desired, desired.Members[0]),
             Verified = apiServers.RestartAsync,
@@ -143,7 +131,7 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
         {
             if (await restore.RunAsync(AllowOldRevision, cancellationToken) is not { } restored)
             {
-                hostRun.HasFailed = true;
+                context.Run.HasFailed = true;
                 return;
             }
 

@@ -136,8 +136,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, run?.Plan.Settings ?? Settings);
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
         HealthProbe probe = cluster.Probe();
-        await using EtcdClusterClient health = cluster.Client();
-        var reporter = new ClusterReporter(cluster.Hosts, health, cluster.ThrottleLimit, TimeProvider.System)
+        var reporter = new ClusterReporter(cluster.Context)
         {
             ControlPlane = await cluster.CheckControlPlaneAsync(cancellationToken),
         };
@@ -147,7 +146,6 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             credentials is null ? null : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, AnswerTime), token),
             problem,
             Origin,
-            cluster.Events,
             cancellationToken);
         files.Write(report, withSchema: !NoSchema);
         foreach (string path in files.Paths)

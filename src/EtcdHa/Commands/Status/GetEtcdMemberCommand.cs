@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Commands;
 
@@ -29,8 +28,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        var watch = new ClusterObserver(cluster.Topology, health, cluster.Hosts, TimeProvider.System);
+        var watch = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
         ClusterView view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {

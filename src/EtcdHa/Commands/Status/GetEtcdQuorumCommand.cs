@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Commands;
 
@@ -23,8 +22,7 @@ public sealed class GetEtcdQuorumCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        ClusterView view = await cluster.ObserveAsync(health, [], cancellationToken);
+        ClusterView view = await cluster.Context.ObserveAsync([], cancellationToken);
         cluster.Pipeline.WriteObject(view.Quorum with { StagingPath = cluster.StagingPath });
     }
 }

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Commands;
 
@@ -44,12 +43,11 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        await using EtcdClusterClient health = cluster.Client();
-        ClusterView view = await cluster.ObserveAsync(health, cluster.Members, cancellationToken);
+        ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
         Disruption[] asked = Step == EtcdQuorumStep.Add ? [new(Step, [])]
             : Member is null ? [.. cluster.Members.Select(m => new Disruption(Step, m))]
             : [new(Step, cluster.Members)];
-        asked = await Task.WhenAll(asked.Select(d => DataComparison.WithDivergentMembersAsync(d, health, view, cancellationToken)));
+        asked = await Task.WhenAll(asked.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. asked.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);

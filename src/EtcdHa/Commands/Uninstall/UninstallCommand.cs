@@ -25,10 +25,9 @@ public abstract class UninstallCommand : ClusterCommand
     private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         bool endsCluster = EndsCluster(cluster);
-        await using EtcdClusterClient health = cluster.Client();
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(TimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.QuorumGuard(health, ThisRun, settings);
-        var removal = new ClusterRemoval(cluster.Topology, cluster.Hosts, quorumGuard, cluster.ThrottleLimit, cluster.Events)
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(TimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        ClusterContext context = cluster.Begin(ThisRun, settings);
+        var removal = new ClusterRemoval(context, context.NewQuorumGuard())
         {
             WithoutData = cluster.Guard!.MembersWithoutData,
         };

@@ -1,6 +1,5 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Upgrade;
 
 namespace EtcdHa.Commands;
@@ -59,10 +58,9 @@ public sealed class TestEtcdUpdateCommand : ClusterCommand
     {
         cluster.RequireAllMembers("Test-EtcdUpdate");
         EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
-        await using EtcdClusterClient health = cluster.Client();
-        ClusterView view = await cluster.ObserveAsync(health, cluster.Topology.Members, cancellationToken);
+        ClusterView view = await cluster.Context.ObserveAsync(cluster.Topology.Members, cancellationToken);
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = Downgrade };
-        IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, health, cancellationToken);
+        IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, cluster.Etcd, cancellationToken);
         _isOpen &= checks.All(c => c.Severity != EtcdCheckSeverity.Error);
         cluster.Pipeline.WriteObjects(Quiet ? [] : checks);
     }

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Upgrade;
 using EtcdHa.Core.Staging;
 
@@ -32,17 +31,16 @@ public sealed class UndoEtcdUpdateCommand : UpgradeCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         cluster.RequireAllMembers("Undo-EtcdUpdate");
-        await using EtcdClusterClient health = cluster.Client();
 
         // Whether there is a way back, only the hosts of all members tell.
         await Task.WhenAll(cluster.Topology.Members.Select(m => cluster.Hosts.OpenAsync(m, cancellationToken)));
-        ClusterView view = await ObserveAsync(cluster, health, cancellationToken);
+        ClusterView view = await ObserveAsync(cluster, cancellationToken);
         if (ClusterUpgrade.Before(view, new StagingFolder(cluster.StagingPath).IsDowngrading) is not { } before)
         {
             string versions = ClusterUpgrade.Versions(view);
             throw new EtcdClusterException(EtcdError.EtcdUpdateWindowClosed, cluster.Topology, versions) { Subject = view.Quorum };
         }
 
-        await UpdateAsync(cluster, health, view, before, holdLast: false, mayDowngrade: false, cancellationToken);
+        await UpdateAsync(cluster, view, before, holdLast: false, mayDowngrade: false, cancellationToken);
     }
 }

@@ -1,7 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Upgrade;
 
 namespace EtcdHa.Commands;
@@ -77,9 +76,8 @@ public sealed class UpdateEtcdClusterCommand : UpgradeCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         cluster.RequireAllMembers("Update-EtcdCluster");
-        await using EtcdClusterClient health = cluster.Client();
         EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
-        ClusterView view = await ObserveAsync(cluster, health, cancellationToken);
-        await UpdateAsync(cluster, health, view, desired, HoldLast, Downgrade, cancellationToken);
+        ClusterView view = await ObserveAsync(cluster, cancellationToken);
+        await UpdateAsync(cluster, view, desired, HoldLast, Downgrade, cancellationToken);
     }
 }

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Upgrade;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
@@ -24,9 +23,8 @@ public abstract class UpgradeCommand : PlanCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>Looks at the cluster, by all of its hosts.</summary>
-    private protected static Task<ClusterView> ObserveAsync(
-        ClusterWork cluster, EtcdClusterClient health, CancellationToken cancellationToken)
-        => cluster.ObserveAsync(health, cluster.Topology.Members, cancellationToken);
+    private protected static Task<ClusterView> ObserveAsync(ClusterWork cluster, CancellationToken cancellationToken)
+        => cluster.Context.ObserveAsync(cluster.Topology.Members, cancellationToken);
 
     /// <summary>Looks at the gates, asks, and goes the whole way.</summary>
     /// <param name="view">The cluster now.</param>
@@ -35,7 +33,7 @@ public abstract class UpgradeCommand : PlanCommand
     /// <param name="mayDowngrade">True: etcd may make the data fit for the minor before.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdUpdateRefused</c>: nothing was touched.</exception>
     private protected async Task UpdateAsync(
-        ClusterWork cluster, EtcdClusterClient health, ClusterView view, EtcdTopology desired, bool holdLast,
+        ClusterWork cluster, ClusterView view, EtcdTopology desired, bool holdLast,
         bool mayDowngrade, CancellationToken cancellationToken)
     {
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = mayDowngrade };
@@ -44,11 +42,11 @@ public abstract class UpgradeCommand : PlanCommand
         {
             cluster.Events.Progress(starting, "Waiting until it serves");
             await poll.PauseAsync(cancellationToken);
-            view = await ObserveAsync(cluster, health, cancellationToken);
+            view = await ObserveAsync(cluster, cancellationToken);
             update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = mayDowngrade };
         }
 
-        IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, health, cancellationToken);
+        IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, cluster.Etcd, cancellationToken);
         foreach (EtcdUpdateCheck check in checks.Where(c => c.Severity == EtcdCheckSeverity.Warning))
         {
             cluster.Pipeline.WriteWarning($"{check.Finding.TrimEnd('.')}. {check.Remedy}");
@@ -74,7 +72,7 @@ public abstract class UpgradeCommand : PlanCommand
             return;
         }
 
-        await DataComparison.CheckOfOneVersionAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
+        await DataComparison.CheckOfOneVersionAsync(cluster.Etcd, view, cluster.Pipeline.WriteWarning, cancellationToken);
         if (!await update.PullAsync(cluster.Hosts, ThrottleLimit, cluster.Events, cancellationToken))
         {
             return;
@@ -84,12 +82,12 @@ public abstract class UpgradeCommand : PlanCommand
         await RecordAsync(hosts => OperationRecord.BeginAsync(hosts, OperationKind.Upgrade, finish, cancellationToken));
         try
         {
-            await ChangeVersionAsync(cluster, health, update, held, cancellationToken);
+            await ChangeVersionAsync(cluster, update, held, cancellationToken);
         }
         finally
         {
             // An upgrade that was refused or put back has left nothing unfinished.
-            if (!cancellationToken.IsCancellationRequested && HasOneVersion(await ObserveAsync(cluster, health, cancellationToken)))
+            if (!cancellationToken.IsCancellationRequested && HasOneVersion(await ObserveAsync(cluster, cancellationToken)))
             {
                 await RecordAsync(hosts => OperationRecord.EndAsync(hosts, OperationKind.Upgrade, cancellationToken));
             }
@@ -109,22 +107,22 @@ public abstract class UpgradeCommand : PlanCommand
         => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().ToArray() is [not null];
 
     private async Task ChangeVersionAsync(
-        ClusterWork cluster, EtcdClusterClient health, ClusterUpgrade update, EtcdMember? held, CancellationToken cancellationToken)
+        ClusterWork cluster, ClusterUpgrade update, EtcdMember? held, CancellationToken cancellationToken)
     {
         // For Undo-EtcdUpdate, as etcd forgets it.
         var staging = new StagingFolder(cluster.StagingPath);
         staging.IsDowngrading = update.LeadsDown(staging.IsDowngrading);
         if (update.EndsDowngrade)
         {
-            await SetDowngradeAsync(cluster, health, null, cancellationToken);
+            await SetDowngradeAsync(cluster, null, cancellationToken);
         }
 
         foreach (EtcdTopology hop in update.Hops)
         {
             if (update.LowersDataBefore(hop))
             {
-                await cluster.SaveAsync(health, [], cancellationToken);
-                await SetDowngradeAsync(cluster, health, hop, cancellationToken);
+                await cluster.SaveAsync([], cancellationToken);
+                await SetDowngradeAsync(cluster, hop, cancellationToken);
             }
 
             bool isHeld = held is not null && hop == update.Last;
@@ -132,18 +130,18 @@ public abstract class UpgradeCommand : PlanCommand
             bool isDone;
             try
             {
-                isDone = await UpgradeToAsync(cluster, health, update, hop, [.. members.Select(m => m.Name)], cancellationToken);
+                isDone = await UpgradeToAsync(cluster, update, hop, [.. members.Select(m => m.Name)], cancellationToken);
             }
             catch (EtcdHaException e) when (update.LowersDataBefore(hop)
                 && e.Id is EtcdError.EtcdUpdateRefused or EtcdError.EtcdPlanBreaksQuorum)
             {
                 // No member was touched.
-                await SetDowngradeAsync(cluster, health, null, cancellationToken);
+                await SetDowngradeAsync(cluster, null, cancellationToken);
                 cluster.Pipeline.WriteWarning("etcd's downgrade is cancelled again.");
                 throw;
             }
 
-            if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(health, hop, TimeProvider.System, cancellationToken))
+            if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(cluster.Etcd, hop, TimeProvider.System, cancellationToken))
             {
                 cluster.Pipeline.WriteWarning(
                     $"All members run the image {hop.ImageTag}, and the cluster does not work as that version yet: see Get-EtcdQuorum.");
@@ -152,7 +150,7 @@ public abstract class UpgradeCommand : PlanCommand
 
             if (!isDone)
             {
-                string versions = ClusterUpgrade.Versions(await ObserveAsync(cluster, health, cancellationToken));
+                string versions = ClusterUpgrade.Versions(await ObserveAsync(cluster, cancellationToken));
                 var paused = new EtcdClusterException(EtcdError.EtcdUpdatePaused, cluster.Topology, versions) { Subject = hop };
                 cluster.Pipeline.WriteError(ErrorRecords.From(paused, hop));
                 return;
@@ -170,20 +168,20 @@ public abstract class UpgradeCommand : PlanCommand
         }
 
         staging.IsDowngrading = false;
-        ClusterView view = await ObserveAsync(cluster, health, cancellationToken);
-        await DataComparison.CheckOfOneVersionAsync(health, view, cluster.Pipeline.WriteWarning, cancellationToken);
+        ClusterView view = await ObserveAsync(cluster, cancellationToken);
+        await DataComparison.CheckOfOneVersionAsync(cluster.Etcd, view, cluster.Pipeline.WriteWarning, cancellationToken);
     }
 
     // Under the hosts' locks, which end with it.
     private async Task SetDowngradeAsync(
-        ClusterWork cluster, EtcdClusterClient health, EtcdTopology? to, CancellationToken cancellationToken)
+        ClusterWork cluster, EtcdTopology? to, CancellationToken cancellationToken)
     {
         await using ClusterWork work = cluster.With(cluster.Topology);
-        QuorumGuard quorumGuard = work.QuorumGuard(health, ThisRun, new QuorumGuardSettings { MayLoseQuorum = AllowQuorumLoss });
+        QuorumGuard quorumGuard = work.Begin(ThisRun, new() { MayLoseQuorum = AllowQuorumLoss }).NewQuorumGuard();
         await quorumGuard.LockAsync(work.Topology.Members, cancellationToken);
         cluster.Events.Progress(null, to is null ? "Cancelling etcd's downgrade" : "Having etcd make the data fit for the older version");
         Version? target = to is null ? null : ClusterUpgrade.VersionOf(to);
-        await ClusterDowngrade.SetAsync(health, work.Topology, target, TimeProvider.System, cancellationToken);
+        await ClusterDowngrade.SetAsync(cluster.Etcd, work.Topology, target, TimeProvider.System, cancellationToken);
         if (to is not null)
         {
             cluster.Pipeline.WriteWarning(
@@ -193,7 +191,7 @@ public abstract class UpgradeCommand : PlanCommand
     }
 
     private async Task<bool> UpgradeToAsync(
-        ClusterWork cluster, EtcdClusterClient health, ClusterUpgrade update, EtcdTopology hop, string[] members,
+        ClusterWork cluster, ClusterUpgrade update, EtcdTopology hop, string[] members,
         CancellationToken cancellationToken)
     {
         await using ClusterWork work = cluster.With(hop, members);
@@ -237,7 +235,7 @@ public abstract class UpgradeCommand : PlanCommand
             // Before etcd made the data fit for an older version, it was saved.
             if (may && !update.LowersDataBefore(hop) && plan.Steps.Any(s => s.RestartsEtcd))
             {
-                await cluster.SaveAsync(health, [], cancellationToken);
+                await cluster.SaveAsync([], cancellationToken);
             }
 
             return may;

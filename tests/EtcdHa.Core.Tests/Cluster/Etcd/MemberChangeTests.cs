@@ -92,7 +92,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Fact]
     public async Task What_must_not_be_any_more_is_not_sent()
     {
-        var quorumGuard = new QuorumGuard(Topology, _hosts, new FakeHealth { Members = _members }, new QuorumGuardSettings { Steady = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(Topology, _hosts, new FakeHealth { Members = _members }, new OperationSettings { StabilityPeriod = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
 
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => quorumGuard.ChangeMembersAsync(
             new MemberRemoved("2"), new Disruption(EtcdQuorumStep.Remove, []), TestContext.Current.CancellationToken,
@@ -122,7 +122,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
                 }
             },
         };
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromMilliseconds(300), Steady = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(1) };
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromMilliseconds(300), StabilityPeriod = TimeSpan.Zero, PollInterval = TimeSpan.FromMilliseconds(1) };
         var quorumGuard = new QuorumGuard(Topology, _hosts, health, settings, OperationLog.Silent, TimeProvider.System);
         return quorumGuard.ChangeMembersAsync(change, new Disruption(step, []), TestContext.Current.CancellationToken);
     }

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 [Integration]
 public sealed class MemberStartTests
 {
-    private static readonly QuorumGuardSettings Settings = new() { Steady = TimeSpan.Zero, Pause = TimeSpan.FromMilliseconds(50) };
+    private static readonly OperationSettings Settings = new() { StabilityPeriod = TimeSpan.Zero, PollInterval = TimeSpan.FromMilliseconds(50) };
 
     private readonly List<string> _warnings = [];
 
@@ -47,7 +47,7 @@ public sealed class MemberStartTests
     {
         await using TestCluster cluster = await InstalledAsync();
         var health = new FakeHealth { IsHealthy = (_, _) => false };
-        QuorumGuard quorumGuard = Guard(cluster, health, Settings with { Health = TimeSpan.FromMilliseconds(1) });
+        QuorumGuard quorumGuard = Guard(cluster, health, Settings with { HealthTimeout = TimeSpan.FromMilliseconds(1) });
         HostSession session = await cluster.Hosts.OpenAsync(cluster.Member, Token);
 
         Assert.Equal("EtcdNotBack", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
@@ -61,7 +61,7 @@ public sealed class MemberStartTests
         await using TestCluster cluster = await InstalledAsync();
         cluster.StartEtcd("infra0");
         var health = new FakeHealth { Leader = "infra1", IsHealthy = (_, member) => member.Name != "infra2" };
-        QuorumGuard quorumGuard = Guard(cluster, health, Settings with { Health = TimeSpan.Zero, MayLoseQuorum = isAllowed });
+        QuorumGuard quorumGuard = Guard(cluster, health, Settings with { HealthTimeout = TimeSpan.Zero, MayLoseQuorum = isAllowed });
         HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
         FileStep manifest = MemberSteps.Manifest(before.Manifest!);
 
@@ -85,6 +85,6 @@ public sealed class MemberStartTests
         return cluster;
     }
 
-    private QuorumGuard Guard(TestCluster cluster, FakeHealth health, QuorumGuardSettings settings)
+    private QuorumGuard Guard(TestCluster cluster, FakeHealth health, OperationSettings settings)
         => new(cluster.Topology, cluster.Hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), TimeProvider.System);
 }

@@ -84,12 +84,12 @@ public sealed class QuorumGuardTests
             IsHealthy = (_, member) => term == 1 || member.Name != falls,
         };
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
-        QuorumGuardSettings settings = new() { Steady = TimeSpan.FromMilliseconds(200) };
+        OperationSettings settings = new() { StabilityPeriod = TimeSpan.FromMilliseconds(200) };
         QuorumGuard quorumGuard = new(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
 
         DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), KubeletRestart), Token);
 
-        Assert.Equal(isSteady, passage.View!.SteadyFor >= settings.Steady);
+        Assert.Equal(isSteady, passage.View!.SteadyFor >= settings.StabilityPeriod);
     }
 
     [Fact]
@@ -327,10 +327,10 @@ public sealed class QuorumGuardTests
             Directory.CreateDirectory(cluster[member.Name][cluster.Topology.DataDirectory]);
         }
 
-        var settings = new DefragmentationSettings { Pause = TimeSpan.Zero, LongestSilence = TimeSpan.FromMilliseconds(50) };
+        var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, LongestSilence = TimeSpan.FromMilliseconds(50) };
         (List<string> done, Dictionary<string, string> failed) = ([], []);
         var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId };
-        await new Defragmentation(cluster.Topology, hosts, Guard(cluster, hosts, health), settings, events, TimeProvider.System)
+        await new Defragmentation(cluster.Context(hosts, health).With(events), Guard(cluster, hosts, health), settings)
             .RunAsync(cluster.Topology.Members, row => done.Add(row.Member.Name), Token);
         return (done, failed);
     }
@@ -359,12 +359,12 @@ public sealed class QuorumGuardTests
         TestCluster cluster, ClusterHosts hosts, IEtcdClusterClient health, TimeSpan steady = default, bool checksV2Store = false, TimeProvider? clock = null)
     {
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
-        var settings = new QuorumGuardSettings
+        var settings = new OperationSettings
         {
-            Health = TimeSpan.FromSeconds(1),
-            Steady = steady,
-            Restart = TimeSpan.FromSeconds(checksV2Store ? 20 : 1),
-            Pause = TimeSpan.FromMilliseconds(50),
+            HealthTimeout = TimeSpan.FromSeconds(1),
+            StabilityPeriod = steady,
+            RestartTimeout = TimeSpan.FromSeconds(checksV2Store ? 20 : 1),
+            PollInterval = TimeSpan.FromMilliseconds(50),
             ChecksV2Store = checksV2Store,
         };
         return new QuorumGuard(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);

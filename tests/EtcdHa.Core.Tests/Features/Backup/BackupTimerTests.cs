@@ -36,7 +36,7 @@ public sealed class BackupTimerTests
         Assert.Equal(Schedule.Interval, (await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token)).Interval);
 
         async Task<IEnumerable<string>> DriftAsync()
-            => (await new ClusterComparer(cluster.Hosts, null, 4, TimeProvider.System).CompareAsync(cluster.Request(), cluster.Events, Token))
+            => (await new ClusterComparer(cluster.Context()) { SkipsMembers = true }.CompareAsync(cluster.Request(), Token))
                 .Where(row => row.Kind == EtcdDifferenceKind.BackupSchedule).Select(row => row.Target);
     }
 
@@ -55,7 +55,7 @@ public sealed class BackupTimerTests
             host.EmulateBackupTimer();
         }
 
-        var backups = new BackupSchedule(cluster.Topology, cluster.StagingPath, hosts, 4, cluster.Events);
+        var backups = new BackupSchedule(cluster.Context(hosts));
         EtcdTopology scheduled = await backups.RegisterAsync([cluster.Member], Schedule, Token);
         Assert.Empty(cluster.Failures);
         EtcdTopology known = isInTopology ? scheduled : cluster.Topology;
@@ -86,7 +86,7 @@ public sealed class BackupTimerTests
         }
 
         EtcdTopology scheduled = cluster.Topology with { BackupSchedule = Schedule };
-        await new BackupSchedule(scheduled, cluster.StagingPath, hosts, 4, cluster.Events).SyncAsync(scheduled, scheduled.Members, Token);
+        await new BackupSchedule(cluster.Context(hosts).With(scheduled)).SyncAsync(scheduled, scheduled.Members, Token);
 
         Assert.Equal(started, cluster.Host.BackupsStarted());
     }

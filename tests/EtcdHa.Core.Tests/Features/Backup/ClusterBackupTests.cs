@@ -269,7 +269,12 @@ public sealed class ClusterBackupTests : IDisposable
         => Work(cluster, health, clock).TakeAsync(path, TestContext.Current.CancellationToken);
 
     private ClusterBackup Work(TestCluster cluster, FakeHealth health, TimeProvider? clock = null) => new(
-        cluster.Topology, cluster.Topology.Members, cluster.Hosts, health, 4, new RunEvents { Warning = _warnings.Add, HostFailed = (member, _) => _failed.Add(member.Name) }, clock ?? TimeProvider.System);
+        cluster.Context(health: health) with
+        {
+            Events = new RunEvents { Warning = _warnings.Add, HostFailed = (member, _) => _failed.Add(member.Name) },
+            Clock = clock ?? TimeProvider.System,
+        },
+        cluster.Topology.Members);
 
     private sealed class StoppedClock : TimeProvider
     {

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -34,9 +33,7 @@ public sealed class CaRotatorTests
         }
 
         // The decision needs only the staging folder.
-        var rotation = new CaRotator(
-            topology, files["staging"], null!, null!, null!, null!, [], new RotationSettings { IsRollback = isRollback }, RunEvents.Silent, _ => { },
-            TimeProvider.System);
+        var rotation = new CaRotator(new(topology, files["staging"], null!, null!), new() { IsRollback = isRollback }, null!, [], _ => { });
 
         IReadOnlyList<EtcdAuthorityPass> passes = RotationOrder.Of(new StagedRotation(folder, isRollback).Begun, EtcdAuthorityPass.All, isRollback);
         Assert.Equal(isRestarted, rotation.RestartsApiServers(passes));

@@ -154,8 +154,8 @@ public sealed class ClusterComparerTests
     {
         await using TestCluster cluster = await BuiltAsync();
         await using var hosts = cluster.Connections();
-        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(hosts, new FakeHealth { IsHealthy = (_, _) => false }, 4, TimeProvider.System)
-            .CompareAsync(cluster.Request(), cluster.Events, TestContext.Current.CancellationToken);
+        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(cluster.Context(hosts, new FakeHealth { IsHealthy = (_, _) => false }))
+            .CompareAsync(cluster.Request(), TestContext.Current.CancellationToken);
 
         EtcdDifference row = Assert.Single(rows, r => r.Kind == EtcdDifferenceKind.Membership);
         Assert.Equal(("infra0", "healthy", "down"), (row.Member.Name, row.Expected, row.Actual));
@@ -167,8 +167,8 @@ public sealed class ClusterComparerTests
         await using TestCluster cluster = await BuiltAsync();
         File.Move(cluster.Host[MemberSteps.ManifestPath], cluster.Host[MemberSteps.StoppedManifestPath]);
         await using var hosts = cluster.Connections();
-        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(hosts, new FakeHealth { IsHealthy = (_, _) => false }, 4, TimeProvider.System)
-            .CompareAsync(cluster.Request(), cluster.Events, TestContext.Current.CancellationToken);
+        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(cluster.Context(hosts, new FakeHealth { IsHealthy = (_, _) => false }))
+            .CompareAsync(cluster.Request(), TestContext.Current.CancellationToken);
 
         EtcdDifference row = Assert.Single(rows);
         Assert.Equal((EtcdDifferenceKind.Process, EtcdCheckSeverity.Warning), (row.Kind, row.Severity));
@@ -213,8 +213,8 @@ public sealed class ClusterComparerTests
     private static async Task<IReadOnlyList<EtcdDifference>> RowsAsync(TestCluster cluster)
     {
         await using ClusterHosts hosts = cluster.Connections();
-        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(hosts, null, 4, TimeProvider.System)
-            .CompareAsync(cluster.Request(), cluster.Events, TestContext.Current.CancellationToken);
+        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(cluster.Context(hosts)) { SkipsMembers = true }
+            .CompareAsync(cluster.Request(), TestContext.Current.CancellationToken);
         Assert.Empty(cluster.Failures);
         return rows;
     }

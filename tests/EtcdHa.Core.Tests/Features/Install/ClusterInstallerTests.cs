@@ -1,5 +1,5 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -83,11 +83,10 @@ public sealed class ClusterInstallerTests
     private async Task<EtcdRun> InstallAsync(TestCluster cluster, FakeHealth health)
     {
         await using ClusterHosts hosts = cluster.Connections();
-        var settings = new RunSettings { HealthTimeout = TimeSpan.FromMilliseconds(1) };
-        var installer = new ClusterInstaller(
-            hosts, TestHost.RunOf("20261126T104227Z-00000002"), new RecordingJournal(), health, settings, TimeProvider.System);
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromMilliseconds(1) };
+        var installer = new ClusterInstaller(cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000002"), Settings = settings });
         EtcdRun? run = await installer.InstallAsync(
-            cluster.Request(), _ => Task.FromResult(true), checkHosts: false, cluster.Events, _errors.Add, TestContext.Current.CancellationToken);
+            cluster.Request(), _ => Task.FromResult(true), checkHosts: false, _errors.Add, TestContext.Current.CancellationToken);
         Assert.Empty(cluster.Failures);
         return run!;
     }

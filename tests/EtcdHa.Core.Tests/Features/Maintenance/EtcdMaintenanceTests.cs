@@ -36,12 +36,12 @@ public sealed class EtcdMaintenanceTests
             Assert.All(raised, alarm => Assert.Equal(EtcdAlarmKind.NoSpace, alarm.Alarm));
             Assert.All(raised, alarm => Assert.NotNull(alarm.Member));
 
-            var alarms = new ClusterAlarms(topology, health, quorumGuard, events);
+            var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
             EtcdClusterException still = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, null, Token));
             Assert.Equal("EtcdStillFull", still.ErrorId);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
 
-            var defragmentation = new Defragmentation(topology, hosts, quorumGuard, new() { Pause = TimeSpan.Zero }, events, TimeProvider.System);
+            var defragmentation = new Defragmentation(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard, new() { Pause = TimeSpan.Zero });
             List<EtcdDefragmentation> rows = [];
             await alarms.ClearAsync(raised, token => alarms.MakeRoomAsync(2, defragmentation, rows.Add, token), Token);
 
@@ -63,8 +63,8 @@ public sealed class EtcdMaintenanceTests
         await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("/registry/pods/a", 10), Token);
-            var alarms = new ClusterAlarms(topology, health, quorumGuard, events);
-            var defragmentation = new Defragmentation(topology, hosts, quorumGuard, new() { Pause = TimeSpan.Zero }, events, TimeProvider.System);
+            var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
+            var defragmentation = new Defragmentation(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard, new() { Pause = TimeSpan.Zero });
             EtcdClusterException? still = null;
             for ((int round, int count) = (0, 0); still is null; round++)
             {
@@ -98,7 +98,7 @@ public sealed class EtcdMaintenanceTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: "--experimental-corrupt-check-time=1s");
         EtcdTopology topology = cluster.Topology;
-        await cluster.CareAsync(async (_, health, quorumGuard, events) =>
+        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("a", 100), Token);
             Assert.Equal([EtcdDataState.Same, EtcdDataState.Same, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
@@ -115,7 +115,7 @@ public sealed class EtcdMaintenanceTests
             await cluster.WaitAsync(rows => rows.All(r => r.HasQuorum == true));
             Assert.Equal([EtcdDataState.Same, EtcdDataState.Differs, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
 
-            var alarms = new ClusterAlarms(topology, health, quorumGuard, events);
+            var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
             EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, null, Token));
             Assert.Equal("EtcdDataDiffers", refused.ErrorId);
             Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
@@ -106,9 +106,8 @@ public sealed class ClusterMembershipTests
     private static ClusterMembership OfFirst(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
     {
         cluster.Chosen = [cluster.Member];
-        var settings = new RunSettings { HealthTimeout = TimeSpan.FromSeconds(1) };
-        return new ClusterMembership(
-            cluster.Request(), hosts, TestHost.RunOf("20261126T104227Z-00000003"), new RecordingJournal(), health, settings, cluster.Events, TimeProvider.System)
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(1) };
+        return new ClusterMembership(cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000003"), Settings = settings }, cluster.Request())
         {
             FinishCommand = "",
         };

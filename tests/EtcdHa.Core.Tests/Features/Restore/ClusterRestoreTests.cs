@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
@@ -26,10 +25,14 @@ public sealed class ClusterRestoreTests
         EtcdTopology topology = cluster.Topology;
         await cluster.CareAsync(async (hosts, health, _, events) =>
         {
-            var settings = new RunSettings { QuorumGuard = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(10) } };
+            var context = new ClusterContext(topology, cluster.StagingPath, hosts, health)
+            {
+                Run = TestHost.RunOf("20261126T104227Z-00000002"),
+                Settings = new() { HealthTimeout = TimeSpan.FromSeconds(10) },
+                Events = events,
+            };
             var restore = new ClusterRestore(
-                new PlanRequest(topology, topology.Members, cluster.StagingPath, new()), new("infra0") { Survivor = topology.Members[0] }, [], hosts,
-                TestHost.RunOf("20261126T104227Z-00000002"), new RecordingJournal(), health, settings, events, TimeProvider.System);
+                context, new PlanRequest(topology, topology.Members, cluster.StagingPath, new()), new("infra0") { Survivor = topology.Members[0] }, []);
             int[] away = [1, 2];
             foreach (int member in away)
             {

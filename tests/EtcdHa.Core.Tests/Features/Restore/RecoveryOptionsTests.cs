@@ -23,7 +23,7 @@ public sealed class RecoveryOptionsTests
             EtcdSnapshot foreign = same with { Path = "foreign", Revision = 900, Members = [new("1", "a") { PeerUrls = ["https://a:1"] }] };
             cluster.Signal(0, "KILL");
             File.SetLastWriteTimeUtc(older.Path, DateTime.UtcNow.AddHours(1));
-            var options = new RecoveryOptions(topology, hosts, health, TimeProvider.System);
+            var options = new RecoveryOptions(new(topology, cluster.StagingPath, hosts, health));
 
             EtcdRecoveryOption[] found = [.. (await options.FindAsync([foreign, older, newer], Token)).Skip(1)];
 

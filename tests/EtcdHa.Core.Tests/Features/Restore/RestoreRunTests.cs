@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -242,16 +241,15 @@ public sealed class RestoreRunTests : IAsyncDisposable
         HangGuard.Limit);
 
     private ClusterRestore Restore(RestoreSource source, ClusterHosts hosts, EtcdClusterClient health, string[] lost) => new(
+        Cluster.Context(hosts, health) with
+        {
+            Run = new HostRun(RunIdentity.OfThisProcess("Restore-EtcdCluster", DateTimeOffset.UtcNow).On(Cluster.Topology), OperationLog.Silent),
+            Settings = new() { StabilityPeriod = TimeSpan.Zero },
+            Events = new() { HostFailed = Fail, Warning = _warnings.Enqueue },
+        },
         Cluster.Request(),
         source,
-        lost,
-        hosts,
-        new HostRun(RunIdentity.OfThisProcess("Restore-EtcdCluster", DateTimeOffset.UtcNow).On(Cluster.Topology), OperationLog.Silent),
-        new RecordingJournal(),
-        health,
-        new RunSettings { QuorumGuard = new QuorumGuardSettings { Steady = TimeSpan.Zero } },
-        new RunEvents { HostFailed = Fail, Warning = _warnings.Enqueue },
-        TimeProvider.System)
+        lost)
     {
         // The fake etcdutl cannot compute the new IDs, so the logs are written just before the members start.
         Staged = restored =>

@@ -121,6 +121,6 @@ public sealed class ClusterReporterTests
 
     private static void InstallCrictl(TestHost host) => host.Install("crictl", $"case $* in *images*) echo sha256:{new string('e', 64)} ;; version) printf 'RuntimeVersion:  2.0.5\\n' ;; esac");
 
-    private static Task<ClusterReport> ReportAsync(TestCluster cluster) => new ClusterReporter(cluster.Hosts, new FakeHealth(), 4, TimeProvider.System).MakeAsync(
-        cluster.Request(), null, null, "not asked here", new ReportOrigin(default, "ada", "ws1", "1.2.3"), cluster.Events, TestContext.Current.CancellationToken);
+    private static Task<ClusterReport> ReportAsync(TestCluster cluster) => new ClusterReporter(cluster.Context()).MakeAsync(
+        cluster.Request(), null, null, "not asked here", new ReportOrigin(default, "ada", "ws1", "1.2.3"), TestContext.Current.CancellationToken);
 }

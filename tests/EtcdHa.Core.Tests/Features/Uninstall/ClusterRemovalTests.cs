@@ -65,8 +65,8 @@ public sealed class ClusterRemovalTests
     private ClusterRemoval Removal(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
     {
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
-        var settings = new QuorumGuardSettings { Health = TimeSpan.FromSeconds(1), Steady = TimeSpan.Zero };
+        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(1), StabilityPeriod = TimeSpan.Zero };
         var quorumGuard = new QuorumGuard(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
-        return new ClusterRemoval(cluster.Topology, hosts, quorumGuard, 4, _events);
+        return new ClusterRemoval(cluster.Context(hosts, health).With(_events), quorumGuard);
     }
 }

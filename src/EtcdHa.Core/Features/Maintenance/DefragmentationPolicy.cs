@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Features.Maintenance;
 
 /// <summary>When a database is worth the time in which its member answers nobody, and how it is done.</summary>
-internal sealed record DefragmentationSettings
+internal sealed record DefragmentationPolicy
 {
     /// <summary>Free part of the file, in percent, and bytes; both must be reached.</summary>
     public int FreePercent { get; init; } = 45;

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>Everything that an operation needs to work on one cluster. The context owns nothing: its creator closes the connections, and
+/// copies made with <c>with</c> share them.</summary>
+/// <param name="StagingPath">The staging folder, as an absolute path. It need not exist.</param>
+/// <param name="Hosts">The SSH connections to the members' hosts.</param>
+/// <param name="Etcd">The client for etcd's API.</param>
+internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath, ClusterHosts Hosts, IEtcdClusterClient Etcd)
+{
+    public OperationSettings Settings { get; init; } = new();
+
+    public RunEvents Events { get; init; } = RunEvents.Silent;
+
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Who makes the changes, for the hosts' locks and journals.</summary>
+    /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
+    public HostRun Run { get => field ?? throw new InvalidOperationException("This operation may not change a host."); init; }
+
+    /// <summary>The journal in the staging folder; null if none is written.</summary>
+    public IRunJournal? Journal { get; init; }
+
+    public StagingFolder Staging => new(StagingPath);
+
+    public OperationLog Log => new(Events.Verbose, Events.Warning);
+
+    /// <summary>The same cluster, described by another topology.</summary>
+    public ClusterContext With(EtcdTopology topology) => this with { Topology = topology };
+
+    /// <summary>The same cluster, with other receivers for progress and failed hosts.</summary>
+    public ClusterContext With(RunEvents events) => this with { Events = events };
+
+    /// <summary>Allows changes from now on. The first change of a host takes that host's lock.</summary>
+    public void BeginChanges() => Hosts.Begin(Run);
+
+    /// <summary>A guard remembers how long the cluster has been stable, so an operation keeps one for all its disruptions.</summary>
+    public QuorumGuard NewQuorumGuard() => new(Topology, Hosts, Etcd, Settings, Log, Clock);
+
+    /// <summary>Starts a wait that observes at the interval of <see cref="Settings"/>.</summary>
+    public Poll StartPoll(TimeSpan timeout) => new(Clock, timeout, Settings.PollInterval);
+
+    /// <summary>Queries all members, and the hosts of <paramref name="hostsOf"/>. Changes nothing.</summary>
+    public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
+        => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
+
+    /// <summary>Works on hosts in parallel. A host that fails goes to <see cref="RunEvents.HostFailed"/>, and the others go on.</summary>
+    public Task ForEachHostAsync(
+        IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
+        => ParallelHosts.ForEachHostAsync(members, Settings.ThrottleLimit, Events, work, cancellationToken);
+
+    /// <summary>Observes the hosts of a request in parallel.</summary>
+    /// <returns>The results in the order of the request's members, without those of hosts that failed.</returns>
+    public async Task<IReadOnlyList<T>> ObserveHostsAsync<T>(
+        PlanRequest request, Func<HostSession, MemberTarget, CancellationToken, Task<T>> observe, CancellationToken cancellationToken)
+    {
+        var observed = new ConcurrentDictionary<string, T>(StringComparer.Ordinal);
+        await ForEachHostAsync(request.Members, async (member, token) =>
+        {
+            Events.Progress(member, "Looking");
+            HostSession session = await Hosts.OpenAsync(member, token);
+            observed[member.Name] = await observe(session, request.Target(member, session), token);
+        }, cancellationToken);
+        return [.. request.Members.Where(m => observed.ContainsKey(m.Name)).Select(m => observed[m.Name])];
+    }
+
+    public override string ToString() => Topology.ToString();
+}
