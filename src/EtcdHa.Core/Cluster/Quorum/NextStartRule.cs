@@ -92,5 +92,6 @@ internal static class NextStartRule
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
             : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, RemoteText.Visible(other),
-                topology.DataDirectory) { Subject = member };
+                topology.DataDirectory)
+            { Subject = member };
 }

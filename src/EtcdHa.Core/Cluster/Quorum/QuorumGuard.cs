@@ -64,7 +64,8 @@ internal sealed class QuorumGuard(
             string names = string.Join(", ", members.Select(m => m.Name));
             string why = $"only {locked} of {all} hosts can be reached by SSH, so that another run at work cannot be excluded";
             throw new EtcdClusterException(
-                EtcdError.QuorumNotKept, names, why, "Make a majority of the hosts reachable.") { Subject = topology };
+                EtcdError.QuorumNotKept, names, why, "Make a majority of the hosts reachable.")
+            { Subject = topology };
         }
     }
 
@@ -450,7 +451,8 @@ internal sealed class QuorumGuard(
                 if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
-                        EtcdError.EtcdLeaderNotMoved, leader.Name, "it leads again each time") { Subject = leader };
+                        EtcdError.EtcdLeaderNotMoved, leader.Name, "it leads again each time")
+                    { Subject = leader };
                 }
 
                 _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));

@@ -158,7 +158,8 @@ internal static partial class KubeadmConfigImport
         if (same is [{ } one, { } other, ..])
         {
             throw new EtcdTopologyException(
-                EtcdError.KubeadmConfigMemberTwice, one.Name, one.Source, other.Source) { Subject = other.Source };
+                EtcdError.KubeadmConfigMemberTwice, one.Name, one.Source, other.Source)
+            { Subject = other.Source };
         }
     }
 

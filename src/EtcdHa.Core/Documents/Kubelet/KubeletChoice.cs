@@ -154,7 +154,8 @@ internal static class KubeletChoice
             if (!(runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime))
             {
                 throw new EtcdHostException(
-                    EtcdError.CgroupDriverMismatch, host, given, runtime, actual, runtime.DriverSetting) { Subject = host };
+                    EtcdError.CgroupDriverMismatch, host, given, runtime, actual, runtime.DriverSetting)
+                { Subject = host };
             }
 
             warnings.Add($"the kubelet takes its cgroup driver, {actual}, from {runtime}; {given} has no effect.");

@@ -114,7 +114,8 @@ internal static class EncryptedSnapshot
             }
 
             throw new EtcdCertificateException(
-                EtcdError.RecipientKeyUnusable, path, "there is no private key in PEM in it") { Subject = path };
+                EtcdError.RecipientKeyUnusable, path, "there is no private key in PEM in it")
+            { Subject = path };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {

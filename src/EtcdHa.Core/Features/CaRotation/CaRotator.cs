@@ -241,7 +241,8 @@ internal sealed class CaRotator(
         if (view.Quorum.Problems is { Count: > 0 } problems)
         {
             throw new EtcdClusterException(
-                EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems)) { Subject = context.Topology };
+                EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems))
+            { Subject = context.Topology };
         }
     }
 

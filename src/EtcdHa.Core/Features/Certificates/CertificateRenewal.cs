@@ -393,7 +393,8 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(
-                    EtcdError.RenewalNotProven, member, context.Settings.HealthTimeout.TotalSeconds, why) { Subject = member };
+                    EtcdError.RenewalNotProven, member, context.Settings.HealthTimeout.TotalSeconds, why)
+                { Subject = member };
             }
         }
     }

@@ -64,7 +64,8 @@ internal sealed partial class ClusterImporter(
             found[member.Name] = host.Settings["name"] == member.Name
                 ? (host, await host.CertificatesAsync(session, token))
                 : throw new EtcdHostException(
-                    EtcdError.EtcdOfOther, host.HostName, member.Name, host.Settings["name"]) { Subject = member };
+                    EtcdError.EtcdOfOther, host.HostName, member.Name, host.Settings["name"])
+                { Subject = member };
         }, cancellationToken);
         if (found.Count < members.Length)
         {

@@ -88,7 +88,8 @@ internal static class HostKubeadm
             0 => [.. answer.Answer.Values("image").Select(image => Read(image, answer.Answer.Value("kubernetes") ?? ""))],
             Missing => throw new EtcdHostException(EtcdError.KubeadmMissing, host) { Subject = host },
             _ => throw new EtcdHostException(
-                EtcdError.KubeadmImagesFailed, host, RemoteText.LastLines(answer.ErrorOutput.Span)) { Subject = host },
+                EtcdError.KubeadmImagesFailed, host, RemoteText.LastLines(answer.ErrorOutput.Span))
+            { Subject = host },
         };
     }
 

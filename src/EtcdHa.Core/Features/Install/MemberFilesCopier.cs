@@ -40,7 +40,8 @@ internal static class MemberFilesCopier
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target));
         return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
             ? throw new EtcdHostException(
-                EtcdError.HostAuthorityUnknown, target.HostName, ca, target.StagingPath) { Subject = target.Member }
+                EtcdError.HostAuthorityUnknown, target.HostName, ca, target.StagingPath)
+            { Subject = target.Member }
             : changes;
     }
 

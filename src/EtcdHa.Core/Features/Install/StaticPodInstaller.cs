@@ -113,7 +113,8 @@ internal static class StaticPodInstaller
         if (findings.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.MemberFilesWrong, target.HostName, string.Join("; ", findings)) { Subject = target.Member };
+                EtcdError.MemberFilesWrong, target.HostName, string.Join("; ", findings))
+            { Subject = target.Member };
         }
     }
 }

@@ -102,7 +102,8 @@ internal static class ClusterMeasurement
             && !cancellationToken.IsCancellationRequested)
         {
             throw new EtcdClusterException(
-                e, EtcdError.EtcdMetricsUnread, member.Name, url, e.GetBaseException().Message) { Subject = member };
+                e, EtcdError.EtcdMetricsUnread, member.Name, url, e.GetBaseException().Message)
+            { Subject = member };
         }
     }
 }

@@ -186,7 +186,8 @@ internal sealed class ClusterRestore(
         if (!found.IsListKnown || listed != planned)
         {
             throw new EtcdClusterException(
-                EtcdError.RestoredMembersDiffer, desired, found.IsListKnown ? listed : "?", planned) { Subject = found };
+                EtcdError.RestoredMembersDiffer, desired, found.IsListKnown ? listed : "?", planned)
+            { Subject = found };
         }
 
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));

@@ -126,7 +126,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             ShortTime, cancellationToken);
         _ = answer.ExitCode == AsideScript.InUse
             ? throw new EtcdHostException(
-                EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory) { Subject = target.Member }
+                EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory)
+            { Subject = target.Member }
             : answer.ThrowIfFailed();
     }
 

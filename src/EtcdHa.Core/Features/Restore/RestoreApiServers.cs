@@ -36,7 +36,8 @@ internal sealed class RestoreApiServers(
             string why = string.Join(" ", _failures.Select(f => f.Error.Message));
             return _failures.Count == 0 ? null
                 : new EtcdClusterException(
-                    _failures[0].Error, EtcdError.RestoredWithoutApiServers, topology, left, why) { Subject = topology };
+                    _failures[0].Error, EtcdError.RestoredWithoutApiServers, topology, left, why)
+                { Subject = topology };
         }
     }
 

@@ -128,7 +128,8 @@ internal static class ImagePuller
         ObservedRuntime? runtime = KubeletChoice.RuntimeFor(target.HostName, endpoint, release, facts.Runtimes, warnings);
         ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)
             ?? throw new EtcdHostException(
-                EtcdError.ImageToolMissing, target.HostName, string.Join(", ", ImageTool.Names)) { Subject = target.Member };
+                EtcdError.ImageToolMissing, target.HostName, string.Join(", ", ImageTool.Names))
+            { Subject = target.Member };
         if (runtime is not null && !tool.Serves(runtime.Runtime))
         {
             warnings.Add($"{tool.Name} keeps its images apart from {runtime}, so the kubelet may pull the image again.");

@@ -49,7 +49,8 @@ internal static class KubeletInstaller
                     {
                         string dropIn = options.DropInPath;
                         throw new EtcdHostException(
-                            EtcdError.KubeletIgnoresDropIn, target.HostName, dropIn, missing) { Subject = target.Member };
+                            EtcdError.KubeletIgnoresDropIn, target.HostName, dropIn, missing)
+                        { Subject = target.Member };
                     }
                 },
                 cancellationToken);

@@ -35,7 +35,8 @@ internal static class TopologyEdits
             if (member.ExtraValue(topology, "cipher-suites") is { } suites && !suites.Contains(key, StringComparison.OrdinalIgnoreCase))
             {
                 throw new EtcdTopologyException(
-                    EtcdError.CipherSuitesWithoutKey, member, suites, algorithm.KubeadmName()) { Subject = member };
+                    EtcdError.CipherSuitesWithoutKey, member, suites, algorithm.KubeadmName())
+                { Subject = member };
             }
         }
 

@@ -64,7 +64,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             await stop.Value;
             cancellationToken.ThrowIfCancellationRequested();
             throw new EtcdTimeoutException(
-                e, EtcdError.RemoteCommandTimeout, host, script.Step, script.Timeout.TotalSeconds) { Subject = host };
+                e, EtcdError.RemoteCommandTimeout, host, script.Step, script.Timeout.TotalSeconds)
+            { Subject = host };
         }
         catch (EtcdSshException)
         {

@@ -120,7 +120,8 @@ internal sealed class ClusterWork(
         if (members.Count < topology.Members.Count)
         {
             throw new EtcdTopologyException(
-                EtcdError.ClusterNotWhole, string.Join(", ", members), topology, command) { Subject = topology };
+                EtcdError.ClusterNotWhole, string.Join(", ", members), topology, command)
+            { Subject = topology };
         }
     }
 

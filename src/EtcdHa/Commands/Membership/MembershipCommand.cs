@@ -61,7 +61,8 @@ public abstract class MembershipCommand : PlanCommand
         EtcdQuorum found = (await cluster.Context.ObserveAsync([], cancellationToken)).Quorum;
         return found.IsListKnown ? found
             : throw new EtcdClusterException(
-                EtcdError.EtcdMembersUnknown, cluster.Topology, string.Join("; ", found.Problems)) { Subject = found };
+                EtcdError.EtcdMembersUnknown, cluster.Topology, string.Join("; ", found.Problems))
+            { Subject = found };
     }
 
     /// <summary>Checks the topology as it is to be; what is allowed and may surprise is told.</summary>

@@ -128,7 +128,8 @@ internal static class SshKeyFiles
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
         {
             throw new EtcdSshAuthenticationException(
-                e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Plain(e.Message)) { Subject = path };
+                e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Plain(e.Message))
+            { Subject = path };
         }
     }
 
