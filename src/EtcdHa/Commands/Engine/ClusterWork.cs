@@ -308,9 +308,16 @@ internal sealed class ClusterWork(
         }
 
         _parent.Complete();
-        _journals.ForEach(journal => journal.Dispose());
-        await (_etcd?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await Hosts.DisposeAsync();
+        try
+        {
+            _journals.ForEach(journal => journal.Dispose());
+            await (_etcd?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+        finally
+        {
+            // A journal that cannot be written must not keep the hosts locked.
+            await Hosts.DisposeAsync();
+        }
     }
 
     /// <summary>Checks the API servers' certificates on the control plane hosts.</summary>
