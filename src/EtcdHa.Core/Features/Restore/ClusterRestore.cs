@@ -7,7 +7,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;

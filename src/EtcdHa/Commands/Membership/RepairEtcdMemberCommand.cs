@@ -1,6 +1,7 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;

@@ -1,8 +1,7 @@
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
-namespace EtcdHa.Core.Features.Status;
+namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>Tells each member of a cluster, and each that only its topology has: how it is, and the cmdlet that mends it.</summary>
 internal static class MemberStatuses

@@ -4,7 +4,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
-namespace EtcdHa.Core.Features.Membership;
+namespace EtcdHa.Core.Features.Install;
 
 /// <summary>After an import, a refresh or Remove-EtcdStaging, a member's keys exist only on its host. A wiped host loses them.</summary>
 internal static class LostMemberKeys

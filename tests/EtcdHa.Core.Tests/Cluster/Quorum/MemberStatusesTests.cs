@@ -1,10 +1,9 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdMemberState;
 
-namespace EtcdHa.Core.Tests.Features.Status;
+namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
 /// <summary>What the list says and what the host says, together: each state has a cmdlet that mends it.</summary>
 public sealed class MemberStatusesTests
