@@ -27,6 +27,12 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <summary>The journal in the staging folder; null if none is written.</summary>
     public IRunJournal? Journal { get; init; }
 
+    /// <summary>For connections other than those to the members' hosts.</summary>
+    public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
+
+    /// <summary>The cluster guard that the command has passed; null if there is none.</summary>
+    public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
+
     public StagingFolder Staging => new(StagingPath);
 
     public OperationLog Log => new(Events.Verbose, Events.Warning);
@@ -54,6 +60,27 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
         => ParallelHosts.ForEachHostAsync(members, Settings.ThrottleLimit, Events, work, cancellationToken);
+
+    /// <summary>Works on hosts in parallel, as <see cref="ForEachHostAsync"/> does, and then ends the step if one of them failed.</summary>
+    /// <exception cref="HostsFailedException">A host failed and was reported.</exception>
+    public async Task OnHostsAsync(
+        IEnumerable<EtcdMember> members, Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        var failures = new HostFailures(Events);
+        await With(failures.Events).ForEachHostAsync(
+            members, async (member, token) => await work(member, await Hosts.OpenAsync(member, token), token), cancellationToken);
+        failures.ThrowIfAny();
+    }
+
+    /// <summary>Disrupts one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. The member that fails and those that are
+    /// skipped because of it go to <see cref="RunEvents.HostFailed"/>.</summary>
+    public Task RollAsync(
+        QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
+        CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumStep step = EtcdQuorumStep.Restart)
+        => quorumGuard.RollAsync(
+            members, disrupt, Events.HostFailed,
+            (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
+            cancellationToken, areCutOff, step);
 
     /// <summary>Observes the hosts of a request in parallel.</summary>
     /// <returns>The results in the order of the request's members, without those of hosts that failed.</returns>

@@ -5,13 +5,13 @@ namespace EtcdHa.Core.Engine;
 /// <summary>The hosts that failed, each told to whoever watches.</summary>
 internal sealed class HostFailures
 {
-    private readonly ConcurrentDictionary<string, Exception> _errors = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Failure> _errors = new(StringComparer.Ordinal);
 
     public HostFailures(RunEvents events) => Events = events with
     {
         HostFailed = (member, error) =>
         {
-            _errors[member.Name] = error;
+            _errors[member.Name] = new(error, member);
             events.HostFailed(member, error);
         },
     };
@@ -24,6 +24,15 @@ internal sealed class HostFailures
     public bool Has(EtcdMember member) => _errors.ContainsKey(member.Name);
 
     /// <summary>Why they failed; empty when none did.</summary>
-    public override string ToString() => string.Join("; ", _errors.OrderBy(f => f.Key, StringComparer.Ordinal)
-        .Select(f => f.Value.Message.Contains(f.Key, StringComparison.Ordinal) ? f.Value.Message : $"{f.Key}: {f.Value.Message}"));
+    public override string ToString()
+        => string.Join("; ", _errors.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => f.Value.Message));
+
+    /// <exception cref="HostsFailedException">A host failed.</exception>
+    public void ThrowIfAny()
+    {
+        if (Count > 0)
+        {
+            throw new HostsFailedException();
+        }
+    }
 }

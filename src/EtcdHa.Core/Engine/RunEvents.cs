@@ -13,5 +13,10 @@ internal record RunEvents
     /// <summary>A member's host failed; the others go on.</summary>
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
+    /// <summary>A row for <see cref="EtcdOperation.Details"/>.</summary>
+    public Action<object> Detail { get; init; } = _ => { };
+
+    public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
+
     public Action<EtcdPlanStepResult> StepEnded { get; init; } = _ => { };
 }

@@ -13,60 +13,64 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
 {
     private StagingLock? _lock;
     private WorkstationJournal? _journal;
-    private bool _hasBegun;
+    private string? _stagingPath;
 
     private RunIdentity Identity => hostRun.Identity;
 
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was touched.</exception>
-    public async Task BeginAsync(EtcdRun run, ClusterHosts hosts, CancellationToken cancellationToken)
+    public Task BeginAsync(EtcdRun run, ClusterHosts hosts, CancellationToken cancellationToken) => run.Plan.IsEmpty
+        ? Task.CompletedTask
+        : BeginAsync(
+            run.StagingPath, isRequired: true, token => ClusterLock.AcquireAsync(hosts, [.. run.Plan.Hosts.Select(h => h.Member)], token),
+            cancellationToken);
+
+    /// <summary>Locks the staging folder, then the hosts, and writes the start of the run.</summary>
+    /// <param name="isRequired">False continues without lock and journal if the staging folder is missing or cannot be written.</param>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
+    public async Task BeginAsync(string stagingPath, bool isRequired, PhaseStep lockHosts, CancellationToken cancellationToken)
     {
-        if (run.Plan.IsEmpty)
+        bool isNew = !Directory.Exists(stagingPath);
+        try
         {
-            return;
+            _lock = isNew && !isRequired ? null : StagingLock.Take(stagingPath);
+        }
+        catch (EtcdStagingException e) when (!isRequired)
+        {
+            hostRun.Log.Warning($"This run is recorded only on the hosts, not in the staging folder. {e.Message}");
         }
 
-        bool isNew = !Directory.Exists(run.StagingPath);
-        _lock = StagingLock.Take(run.StagingPath);
-        if (!_lock.IsExclusive)
+        if (_lock is { IsExclusive: false })
         {
-            hostRun.Log.Warning(
-                $"The file system of {run.StagingPath} knows no locks: another run on this staging folder would not be noticed.");
+            hostRun.Log.Warning($"The file system of {stagingPath} knows no locks: another run on this staging folder would not be noticed.");
         }
 
         try
         {
-            await ClusterLock.AcquireAsync(hosts, [.. run.Plan.Hosts.Select(h => h.Member)], cancellationToken);
+            await lockHosts(cancellationToken);
         }
         catch
         {
             Dispose();
-            if (isNew)
+            if (isNew && isRequired)
             {
-                StagingLock.RemoveFolder(run.StagingPath);
+                StagingLock.RemoveFolder(stagingPath);
             }
 
             throw;
         }
 
-        EtcdRunJournal? earlier = WorkstationJournal.Read(run.StagingPath).FirstOrDefault(r => r.RunId != Identity.RunId);
-        _journal = WorkstationJournal.Open(run.StagingPath);
-        if (earlier is { State: EtcdRunState.Interrupted or EtcdRunState.Running }
-            && !WorkstationJournal.WasNoted(run.StagingPath, earlier.RunId))
+        if (_lock is not null)
         {
-            hostRun.Log.Warning(RunText.Interrupted(earlier with { State = EtcdRunState.Interrupted }));
-            _journal.Add(Line("noted") with { RunId = earlier.RunId });
+            WriteStart(stagingPath);
         }
-
-        _journal.Add(Line("run") with
-        {
-            Owner = Identity.Owner,
-            ProcessId = Identity.ProcessId,
-            Command = Identity.Command,
-            Cluster = Identity.Cluster,
-            Plan = Identity.PlanHash.Length == 0 ? null : Identity.PlanHash,
-        });
-        _hasBegun = true;
     }
+
+    /// <param name="number">The position of the phase in the plan, from 1.</param>
+    public void PhaseStarting(int number, Phase phase)
+        => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = $"{phase.Id}: {phase.Description}" });
+
+    public void PhaseEnded(int number, bool isDone) => _journal?.Add(
+        Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPlanStepOutcome.Done : EtcdPlanStepOutcome.Failed)}" }, wait: false);
 
     public void StepStarting(EtcdPlanStep planStep)
         => _journal?.Add(OfStep("step", planStep) with { Action = $"{planStep.Action}: {planStep.Target}" });
@@ -81,12 +85,14 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
         }
     }
 
-    public void End(EtcdRun run)
+    public void End(EtcdRun run) => End(run.Outcome);
+
+    public void End(EtcdRunOutcome outcome)
     {
-        if (_hasBegun)
+        if (_stagingPath is not null)
         {
-            _journal ??= WorkstationJournal.Open(run.StagingPath);
-            _journal.Add(Line("end") with { Outcome = run.Outcome.ToString() });
+            _journal ??= WorkstationJournal.Open(_stagingPath);
+            _journal.Add(Line("end") with { Outcome = outcome.ToString() });
         }
 
         Dispose();
@@ -99,6 +105,27 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
         _journal = null;
         _lock?.Dispose();
         _lock = null;
+    }
+
+    private void WriteStart(string stagingPath)
+    {
+        EtcdRunJournal? earlier = WorkstationJournal.Read(stagingPath).FirstOrDefault(r => r.RunId != Identity.RunId);
+        _journal = WorkstationJournal.Open(stagingPath);
+        if (earlier is { State: EtcdRunState.Interrupted or EtcdRunState.Running } && !WorkstationJournal.WasNoted(stagingPath, earlier.RunId))
+        {
+            hostRun.Log.Warning(RunText.Interrupted(earlier with { State = EtcdRunState.Interrupted }));
+            _journal.Add(Line("noted") with { RunId = earlier.RunId });
+        }
+
+        _journal.Add(Line("run") with
+        {
+            Owner = Identity.Owner,
+            ProcessId = Identity.ProcessId,
+            Command = Identity.Command,
+            Cluster = Identity.Cluster,
+            Plan = Identity.PlanHash.Length == 0 ? null : Identity.PlanHash,
+        });
+        _stagingPath = stagingPath;
     }
 
     private JournalLine OfStep(string kind, EtcdPlanStep step) => Line(kind) with { Number = step.Number, Host = step.HostName };

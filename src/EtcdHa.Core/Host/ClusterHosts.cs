@@ -9,9 +9,10 @@ namespace EtcdHa.Core.Host;
 /// <summary>A cluster's hosts: one connection each, opened when first needed; one that failed is opened anew by who asks next.</summary>
 internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, ResolvedSshTarget> resolve) : IAsyncDisposable
 {
-    private readonly ConcurrentDictionary<string, Lazy<Task<HostSession>>> _sessions = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<HostKey, Lazy<Task<HostSession>>> _sessions = new();
     private readonly CancellationTokenSource _closing = new();
-    private readonly ConcurrentDictionary<string, EtcdHaException> _unreported = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<HostKey, EtcdHaException> _unreported = new();
+    private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
     private HostRun? _run;
 
     /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
@@ -39,14 +40,14 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     {
         ThrowIfUnusable(member);
         Lazy<Task<HostSession>> opening = _sessions.GetOrAdd(
-            member.Name, _ => new(() => HostSession.OpenAsync(connector, resolve(member), _run, _closing.Token)));
+            KeyOf(member), _ => new(() => HostSession.OpenAsync(connector, resolve(Redirected(member)), _run, _closing.Token)));
         try
         {
             return await opening.Value.WaitAsync(cancellationToken);
         }
         catch when (opening.Value.IsFaulted)
         {
-            _sessions.TryRemove(new(member.Name, opening));
+            _sessions.TryRemove(new(KeyOf(member), opening));
             throw;
         }
     }
@@ -62,7 +63,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
         catch (EtcdHaException e)
         {
-            _unreported[member.Name] = e;
+            _unreported[KeyOf(member)] = e;
             return null;
         }
     }
@@ -70,7 +71,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Throws the error of a host that belongs to another cluster, or the error that <see cref="InspectAsync"/> met.</summary>
     public void ThrowIfUnusable(EtcdMember member)
     {
-        if (_unreported.TryRemove(member.Name, out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
+        if (_unreported.TryRemove(KeyOf(member), out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
         {
             throw error;
         }
@@ -79,7 +80,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public bool IsForeign(EtcdMember member) => Guard?.RefusalOf(NameOf(member)) is not null;
 
     public bool IsConnected(EtcdMember member)
-        => _sessions.TryGetValue(member.Name, out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
+        => _sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
 
     /// <summary>Runs a short script that changes every connected host. A host whose connection has been lost is skipped.</summary>
     public Task ChangeConnectedAsync(string what, string script, CancellationToken cancellationToken)
@@ -119,7 +120,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Gives a host's lock back before its connection is closed; does nothing when there is no connection.</summary>
     public async Task ReleaseLockAsync(EtcdMember member)
     {
-        if (_sessions.TryGetValue(member.Name, out Lazy<Task<HostSession>>? open) && open.Value.IsCompletedSuccessfully)
+        if (_sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? open) && open.Value.IsCompletedSuccessfully)
         {
             await open.Value.Result.ReleaseLockAsync();
         }
@@ -132,9 +133,20 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Closes a connection that broke; the next <see cref="OpenAsync"/> opens another.</summary>
     public async Task CloseAsync(EtcdMember member)
     {
-        if (_sessions.TryRemove(member.Name, out Lazy<Task<HostSession>>? opening))
+        if (_sessions.TryRemove(KeyOf(member), out Lazy<Task<HostSession>>? opening))
         {
             await CloseAsync(opening.Value);
+        }
+    }
+
+    /// <summary>Makes one connection serve a member under its old and its new name, address or SSH target. The host is reached in the new
+    /// way, because the old one may no longer work.</summary>
+    public async Task RedirectAsync(EtcdMember before, EtcdMember after)
+    {
+        if (KeyOf(before) != KeyOf(after))
+        {
+            await CloseAsync(before);
+            _redirects[KeyOf(before)] = after;
         }
     }
 
@@ -150,6 +162,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private IEnumerable<HostSession> Open
         => _sessions.Values.Where(s => s.IsValueCreated && s.Value.IsCompletedSuccessfully).Select(s => s.Value.Result);
 
+    private EtcdMember Redirected(EtcdMember member) => _redirects.GetValueOrDefault(HostKey.Of(member), member);
+
+    private HostKey KeyOf(EtcdMember member) => HostKey.Of(Redirected(member));
+
     private static async Task CloseAsync(Task<HostSession> opening)
     {
         await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -157,5 +173,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         {
             await opening.Result.DisposeAsync();
         }
+    }
+
+    // A member that is replaced on another host has two hosts during that run.
+    private sealed record HostKey(string Name, string Address, string? SshTarget)
+    {
+        public static HostKey Of(EtcdMember member) => new(member.Name, member.Address, member.SshTarget?.ToString());
     }
 }

@@ -15,9 +15,12 @@ public enum EtcdRunOutcome
     /// <summary>Some hosts were finished, others not. Running it again goes on with those.</summary>
     Partial,
 
-    /// <summary>Nothing was done, or nothing that helps.</summary>
+    /// <summary>It failed. Its phases or steps show what was done.</summary>
     Failed,
 
     /// <summary>It was stopped at a safe point. Running it again goes on from there.</summary>
     Stopped,
+
+    /// <summary>A check failed before the first change. Nothing was changed.</summary>
+    Refused,
 }

@@ -26,6 +26,10 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// thing the text names.</summary>
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
+    /// <summary>The result of the run that this error ended, with its phases and all its errors. Null for an error outside such a
+    /// run.</summary>
+    public EtcdOperation? Operation { get; set; }
+
     private static string Format(string key, object?[] arguments)
     {
         string text = Texts.GetString(key, CultureInfo.CurrentUICulture)

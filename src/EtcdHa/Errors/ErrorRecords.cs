@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.ExceptionServices;
+using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Errors;
 
@@ -7,7 +8,7 @@ namespace EtcdHa.Errors;
 internal static class ErrorRecords
 {
     /// <summary>The id of an exception that is none of EtcdHa's own: a defect, or a fault of the workstation.</summary>
-    public const string UnexpectedErrorId = "UnexpectedError";
+    public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
 
     /// <summary>What is wrong with a file, folder or plan: there the exception's class does not tell.</summary>
     internal static readonly IReadOnlyDictionary<EtcdError, ErrorCategory> Categories =
@@ -64,6 +65,16 @@ internal static class ErrorRecords
         if (exception is OperationCanceledException or PipelineStoppedException)
         {
             ExceptionDispatchInfo.Throw(exception);
+        }
+
+        if (exception is ProcedureFailedException failed)
+        {
+            // A script catches the cause by its type and id. The operator reads about the whole run.
+            (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
+            ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
+            string message = place is null ? failed.Message : $"{place}: {failed.Message}";
+            record.ErrorDetails = new(message) { RecommendedAction = record.ErrorDetails.RecommendedAction };
+            return record;
         }
 
         return exception is EtcdHaException own

@@ -53,7 +53,7 @@ public static class Display
             or EtcdQuorumVerdict.No or EtcdMemberService.NotServing or EtcdSshHostKeyStatus.Changed or EtcdSshHostKeyStatus.Revoked
             or EtcdSnapshotIntegrity.Invalid or EtcdSnapshotProof.Different or >= EtcdCertificateState.SanMissing
             or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or EtcdAlarmKind or >= EtcdDataState.Undecided
-            or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum => "Error",
+            or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum or EtcdPhaseOutcome.Failed => "Error",
         EtcdCheckSeverity.Warning or EtcdPlanStepOutcome.Skipped or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
             or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdMemberService.Unknown or EtcdSshHostKeyStatus.Unknown
             or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.Unsealed or EtcdSnapshotProof.NoLongerPossible
@@ -154,6 +154,10 @@ public static class Display
 
     /// <summary>The lines of a plan to read before it is run.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan) => PlanText.Of(plan).Split('\n');
+
+    /// <summary>The details of an operation, in one list for each type, because a table shows only one type.</summary>
+    public static object[][] DetailsByType(EtcdOperation operation)
+        => [.. operation.Details.GroupBy(detail => detail.GetType(), (_, details) => details.ToArray())];
 
     /// <summary>What was planned, in a line.</summary>
     public static string Summary(EtcdRun run)

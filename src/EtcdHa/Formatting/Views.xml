@@ -432,6 +432,13 @@
     <Column Width="8" As="Took" Align="Right">Duration</Column>
     <Column Row="StepAndError">Step</Column>
   </Table>
+  <Text Type="EtcdOperation">"$_"; if ($_ -is [EtcdHa.EtcdOperation]) { [EtcdHa.Formatting.Display]::DetailsByType($_).ForEach({ ($_ | Out-String).TrimEnd() -split '\r?\n' }) }</Text>
+  <Table Type="EtcdPhase" Wrap="true">
+    <Column>Id</Column>
+    <Column Tone="true">Outcome</Column>
+    <Column As="Took">Duration</Column>
+    <Column>Description</Column>
+  </Table>
   <List Type="EtcdRun">
     <Column Tone="true">Outcome</Column>
     <Column Optional="true">Reason</Column>

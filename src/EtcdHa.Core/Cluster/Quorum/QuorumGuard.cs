@@ -50,6 +50,18 @@ internal sealed class QuorumGuard(
         }
     }
 
+    /// <summary>Refuses a disruption that no waiting could make safe. It does not replace the check just before the disruption.</summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>; nothing was changed.</exception>
+    public async Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
+    {
+        ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
+        disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
+        if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.No } decision && !settings.MayLoseQuorum)
+        {
+            throw NotKept(disruption, decision);
+        }
+    }
+
     /// <summary>Takes the locks of all hosts that can be reached. Two runs that each hold a majority have one in common: so a host that
     /// cannot be reached keeps nobody from working, and no two work at the same time.</summary>
     /// <param name="members">Those to be worked on.</param>
@@ -460,13 +472,12 @@ internal sealed class QuorumGuard(
             }
             else if (decision.Verdict == EtcdQuorumVerdict.No || poll.IsExpired)
             {
-                string names = disruption.Names;
                 if (!settings.MayLoseQuorum)
                 {
-                    throw new EtcdClusterException(EtcdError.QuorumNotKept, names, decision.Text, decision.Remedy) { Subject = decision };
+                    throw NotKept(disruption, decision);
                 }
 
-                log.Warning($"{names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
+                log.Warning($"{disruption.Names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
                 return (view, decision.Reason);
             }
             else if (!isReported && poll.Elapsed >= SilentTime)
@@ -565,6 +576,9 @@ internal sealed class QuorumGuard(
             await poll.PauseAsync(PauseOf(poll), cancellationToken);
         }
     }
+
+    private static EtcdClusterException NotKept(Disruption disruption, EtcdQuorumDecision decision)
+        => new(EtcdError.QuorumNotKept, disruption.Names, decision.Text, decision.Remedy) { Subject = decision };
 
     private static EtcdTimeoutException NotBack(EtcdMember member, TimeSpan limit, string why)
         => new(EtcdError.EtcdNotBack, member.Name, limit.TotalSeconds, why) { Subject = member };

@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Errors;
 
@@ -35,7 +36,7 @@ public abstract class ClusterCommand : SshCommand
                 await GuardAsync(work, cancellationToken);
                 await work.FinishAsync(RunAsync(work, cancellationToken));
             }
-            catch (EtcdHaException e) when (clusters.Length > 1)
+            catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && clusters.Length > 1)
             {
                 // The other clusters have nothing to do with it.
                 failed++;

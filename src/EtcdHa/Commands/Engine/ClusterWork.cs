@@ -57,6 +57,7 @@ internal sealed class ClusterWork(
     {
         Settings = new() { ThrottleLimit = throttleLimit },
         Events = Events,
+        Ssh = new(connector, targets),
     };
 
     /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
@@ -91,6 +92,8 @@ internal sealed class ClusterWork(
         Verbose = pipeline.WriteVerbose,
         Warning = pipeline.WriteWarning,
         Progress = Report,
+        PhaseEnded = phase => pipeline.WriteInformation(
+            new(new HostInformationMessage { Message = phase.ToString() }, activity) { Tags = { "PSHOST" } }),
         HostFailed = (member, error) =>
         {
             Hosts.Fail();

@@ -1,0 +1,27 @@
+namespace EtcdHa.Core.Engine;
+
+/// <summary>One error of a run.</summary>
+/// <param name="Member">The member whose host failed; null if the error is about no single member.</param>
+internal sealed record Failure(Exception Error, EtcdMember? Member = null)
+{
+    /// <summary>The error's message, which then names the member.</summary>
+    public string Message => Member is null || Error.Message.Contains(Member.Name, StringComparison.OrdinalIgnoreCase)
+        ? Error.Message : $"{Member.Name}: {Error.Message}";
+
+    public EtcdOperationError ToError() => Error is EtcdHaException own
+        ? new(own.ErrorId, Message, own.RecommendedAction)
+        : new(EtcdOperationError.Unexpected, Message, "");
+}
+
+/// <summary>Ends a step after some hosts were reported to <see cref="RunEvents.HostFailed"/>. The runner catches it.</summary>
+internal sealed class HostsFailedException() : Exception("At least one host failed.");
+
+/// <summary>A procedure did not complete. The message has every error, what was changed, and the state of the cluster.</summary>
+internal sealed class ProcedureFailedException(EtcdOperation operation, Failure cause)
+    : Exception(ProcedureText.Failure(operation), cause.Error)
+{
+    public EtcdOperation Operation => operation;
+
+    /// <summary>The first error.</summary>
+    public Failure Cause => cause;
+}

@@ -1,0 +1,54 @@
+using EtcdHa.Core.Cluster.Quorum;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>The phases of a procedure for one observed state.</summary>
+/// <param name="Summary">What the procedure will do, as one instruction without a period.</param>
+internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases)
+{
+    /// <summary>The phases that are needed, in order.</summary>
+    public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
+
+    /// <summary>Why some hosts are left out. The phases run without them, and the run then ends with these errors.</summary>
+    public IReadOnlyList<Failure> LeftOut { get; init; } = [];
+
+    /// <summary>Takes the hosts' locks. Null locks every member's host that can be reached, which must be a majority.</summary>
+    public PhaseStep? Lock { get; init; }
+
+    public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
+}
+
+/// <summary>An operation that changes a cluster. It observes and lists phases; <see cref="Runner"/> does everything else. An instance
+/// serves one run.</summary>
+internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
+{
+    /// <summary>The topology for the result. A phase sets it once the cluster has changed to another topology.</summary>
+    public EtcdTopology Topology { get; protected set; } = context.Topology;
+
+    /// <summary>False if the procedure also works with a staging folder that is missing or read-only.</summary>
+    public virtual bool WritesStagingFolder => true;
+
+    protected ClusterContext Context => context;
+
+    /// <summary>The one quorum guard of the run.</summary>
+    protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
+
+    /// <summary>Observes the cluster and lists the phases. Changes nothing. The runner calls it twice: for the confirmation, and again
+    /// when it holds the locks.</summary>
+    public abstract Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken);
+
+    public virtual ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
+
+/// <summary>A procedure whose phases are a pure function of an observed state.</summary>
+/// <typeparam name="TState">An immutable record of what was observed.</typeparam>
+internal abstract class Procedure<TState>(ClusterContext context) : Procedure(context)
+{
+    public sealed override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
+        => Plan(await ObserveAsync(cancellationToken));
+
+    /// <summary>Changes nothing. Throws if the state allows no plan.</summary>
+    protected abstract Task<TState> ObserveAsync(CancellationToken cancellationToken);
+
+    protected abstract ProcedurePlan Plan(TState state);
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>A phase that has ended.</summary>
+/// <param name="Number">Its position in the plan, from 1.</param>
+/// <param name="Count">The number of phases in the plan.</param>
+internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
+{
+    /// <summary><c>[5/9] swap-data: Completed (4.2 s)</c></summary>
+    public override string ToString()
+        => string.Create(CultureInfo.InvariantCulture, $"[{Number}/{Count}] {Phase} ({Phase.Duration.TotalSeconds:0.0} s)");
+}
+
+/// <summary>What an operator reads about a procedure. Lines end with LF.</summary>
+internal static class ProcedureText
+{
+    private const string Indent = "      ";
+
+    /// <summary>The plan for -WhatIf and the confirmation. Hosts with the same change share a line.</summary>
+    public static string Plan(ProcedurePlan plan) => string.Join('\n', (string[])
+    [
+        plan.Summary + ".",
+        "",
+        .. plan.Phases.SelectMany((phase, index) => Lines(phase, index + 1)),
+        .. plan.LeftOut.Select(failure => $"\nLeft out: {failure.Message}"),
+        "",
+    ]);
+
+    /// <summary>Every error, then what was changed, the state of the cluster, and how to continue.</summary>
+    public static string Failure(EtcdOperation operation)
+        => string.Join('\n', operation.Errors.Select(error => error.Message).Append(operation.Outcome switch
+        {
+            EtcdRunOutcome.Refused => "Nothing was changed.",
+            EtcdRunOutcome.Failed => $"{Progress(operation.Phases)} {State(operation.Quorum)} "
+                + "Fix the cause, then run the same command again to resume.",
+            _ => "All phases completed on the other hosts.",
+        }));
+
+    private static IEnumerable<string> Lines(Phase phase, int number) =>
+    [
+        string.Create(CultureInfo.InvariantCulture, $"{number,2}. {phase.Id}: {phase.Description}"),
+        .. phase.Pending.GroupBy(change => change.Action, change => change.Target)
+            .Select(same => $"{Indent}{string.Join(", ", same)}: {same.Key}"),
+        .. phase.IsPointOfNoReturn ? [Indent + "NO ROLLBACK is possible once this phase has started."] : Array.Empty<string>(),
+    ];
+
+    private static string Progress(IReadOnlyList<EtcdPhase> phases)
+    {
+        string completed = Ids(EtcdPhaseOutcome.Completed);
+        bool isPastReturn = phases.Any(phase => phase is { IsPointOfNoReturn: true, Outcome: EtcdPhaseOutcome.Completed });
+        return $"Completed phases: {completed}. Failed phase: {Ids(EtcdPhaseOutcome.Failed)}."
+            + (isPastReturn ? " A rollback is no longer possible." : "");
+
+        string Ids(EtcdPhaseOutcome outcome)
+            => string.Join(", ", phases.Where(phase => phase.Outcome == outcome).Select(phase => phase.Id).DefaultIfEmpty("none"));
+    }
+
+    private static string State(EtcdQuorum? cluster) => cluster?.HasQuorum switch
+    {
+        true => $"The cluster has quorum: {cluster.Serving} of {cluster.Voters} voting members are healthy.",
+        false => "The cluster has no quorum.",
+        null => "The state of the cluster could not be determined; run Get-EtcdMember.",
+    };
+}

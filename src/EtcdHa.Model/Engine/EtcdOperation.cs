@@ -1,0 +1,55 @@
+namespace EtcdHa;
+
+/// <summary>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no
+/// secret. The error of a failed run has it in <see cref="EtcdHaException.Operation"/>.</summary>
+public sealed record EtcdOperation
+{
+    /// <summary>Identifies the run in the journals (Get-EtcdRun).</summary>
+    public required string RunId { get; init; }
+
+    /// <summary>The cmdlet that ran.</summary>
+    public required string Command { get; init; }
+
+    /// <summary>The topology after the run: binds to the next cmdlet.</summary>
+    public required EtcdTopology Topology { get; init; }
+
+    /// <summary>The staging folder, as an absolute path: binds to the next cmdlet.</summary>
+    public required string StagingPath { get; init; }
+
+    /// <summary>How the run ended. Partial means that all phases completed, but a host was left out.</summary>
+    public required EtcdRunOutcome Outcome { get; init; }
+
+    /// <summary>The phases of the plan, in order. Empty if there was nothing to do, or if the run was refused before it had a plan.</summary>
+    public required IReadOnlyList<EtcdPhase> Phases { get; init => field = IndexedList.Of(value); }
+
+    /// <summary>What the phases reported, in order. The help of each cmdlet names the types.</summary>
+    public required IReadOnlyList<object> Details { get; init => field = IndexedList.Of(value); }
+
+    /// <summary>Every error of the run. The first one is the cause.</summary>
+    public required IReadOnlyList<EtcdOperationError> Errors { get; init => field = IndexedList.Of(value); }
+
+    /// <summary>The cluster as it was observed after a failure. Null after other outcomes, and if etcd could not be queried.</summary>
+    public EtcdQuorum? Quorum { get; init; }
+
+    /// <summary>When the command started, in UTC.</summary>
+    public required DateTimeOffset StartedAt { get; init; }
+
+    /// <summary>How long the command took, including the confirmation.</summary>
+    public required TimeSpan Duration { get; init; }
+
+    /// <summary><c>Restore-EtcdCluster on prod: Completed</c></summary>
+    public override string ToString() => $"{Command} on {Topology}: {Outcome}";
+}
+
+/// <summary>One error of an <see cref="EtcdOperation"/>.</summary>
+/// <param name="ErrorId">The name of an <see cref="EtcdError"/>, or <c>UnexpectedError</c>.</param>
+/// <param name="Message">What failed and why.</param>
+/// <param name="RecommendedAction">What to do next; empty for an unexpected error.</param>
+public sealed record EtcdOperationError(string ErrorId, string Message, string RecommendedAction)
+{
+    /// <summary>The <see cref="ErrorId"/> of an exception that is not an <see cref="EtcdHaException"/>.</summary>
+    public const string Unexpected = "UnexpectedError";
+
+    /// <summary>The message.</summary>
+    public override string ToString() => Message;
+}

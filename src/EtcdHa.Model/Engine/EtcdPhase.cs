@@ -1,0 +1,48 @@
+namespace EtcdHa;
+
+/// <summary>One phase of an <see cref="EtcdOperation"/>.</summary>
+public sealed record EtcdPhase
+{
+    /// <summary>A stable name, such as <c>swap-data</c>. It is unique within the operation.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>What the phase does, as one instruction.</summary>
+    public required string Description { get; init; }
+
+    /// <summary>The changes that were planned. Empty for a phase that only verifies.</summary>
+    public required IReadOnlyList<EtcdPhaseChange> Changes { get; init => field = IndexedList.Of(value); }
+
+    /// <summary>True if the operation cannot be rolled back once this phase has started.</summary>
+    public bool IsPointOfNoReturn { get; init; }
+
+    /// <summary>What became of the phase.</summary>
+    public EtcdPhaseOutcome Outcome { get; init; }
+
+    /// <summary>How long the phase took; zero if it did not start.</summary>
+    public TimeSpan Duration { get; init; }
+
+    /// <summary><c>swap-data: Completed</c></summary>
+    public override string ToString() => $"{Id}: {Outcome}";
+}
+
+/// <summary>One planned change of an <see cref="EtcdPhase"/>.</summary>
+/// <param name="Target">A member's name, a control plane host, <c>cluster</c> or <c>workstation</c>.</param>
+/// <param name="Action">What is done there, such as <c>restart etcd</c>.</param>
+public sealed record EtcdPhaseChange(string Target, string Action)
+{
+    /// <summary><c>infra0: restart etcd</c></summary>
+    public override string ToString() => $"{Target}: {Action}";
+}
+
+/// <summary>What became of an <see cref="EtcdPhase"/>.</summary>
+public enum EtcdPhaseOutcome
+{
+    /// <summary>The run ended before this phase.</summary>
+    NotStarted,
+
+    /// <summary>The changes were made and verified.</summary>
+    Completed,
+
+    /// <summary>The phase failed. Some of its changes may have been made.</summary>
+    Failed,
+}

@@ -1,0 +1,43 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+
+namespace EtcdHa.Commands;
+
+/// <summary>A cmdlet that changes a cluster through the runner. It shows one plan, asks once, and writes one
+/// <see cref="EtcdOperation"/>. A run that does not complete is a terminating error.</summary>
+public abstract class ProcedureCommand : ClusterCommand
+{
+    /// <summary>The timeouts and waivers that the cmdlet's parameters set.</summary>
+    private protected virtual OperationSettings Limits => new();
+
+    /// <summary>Creates the procedure from the cmdlet's parameters.</summary>
+    /// <param name="members">The members that were chosen with -Member; all by default.</param>
+    private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
+
+    /// <summary>False for a cmdlet that refuses to work on only some members.</summary>
+    private protected virtual bool AllowsSomeMembers => true;
+
+    private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        if (!AllowsSomeMembers)
+        {
+            cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
+        }
+
+        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits) with { Journal = null };
+        try
+        {
+            if (await Runner.RunAsync(context, run => Create(run, cluster.Members), ConfirmAsync, cancellationToken) is { } operation)
+            {
+                cluster.Pipeline.WriteObject(operation);
+            }
+        }
+        catch (ProcedureFailedException e) when (e.Operation.Outcome != EtcdRunOutcome.Refused)
+        {
+            cluster.Pipeline.WriteObject(e.Operation);
+            throw;
+        }
+
+        Task<bool> ConfirmAsync(string plan) => cluster.Pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", Activity);
+    }
+}
