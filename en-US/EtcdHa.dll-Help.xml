@@ -14,6 +14,7 @@
       <maml:para>A learner takes nothing from the quorum: whatever goes wrong before it votes, the cluster goes on as before, and the same command goes on where it was; one that never starts is taken out again. It votes once it is at most a hundredth of the entries behind and the cluster is steady, and then all members must have the same data. Members that run are not restarted.</maml:para>
       <maml:para>Add members one at a time, up to 3, 5 or 7: an even number survives no more losses than one less. While a member is down none can be added; replace it with Repair-EtcdMember, or remove it first. etcd 3.3 and older know no learners and are refused.</maml:para>
       <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of the new member by Update-EtcdExternalConfig.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -55,21 +56,9 @@
           <dev:defaultValue>600</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -82,6 +71,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -217,6 +218,18 @@
         <dev:defaultValue>600</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StaleData</maml:name>
+        <maml:description>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdStaleData</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Refuse</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
@@ -227,18 +240,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -351,11 +352,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMembershipChange</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A running cluster whose members changed. Its Topology is the new one, to go on with.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -753,6 +754,7 @@
       <maml:para>Corrupt is cleared when all members have the same data. Where one has not, it is named: Repair-EtcdMember brings it back with the others' data and clears the alarm.</maml:para>
       <maml:para>One alarm stops the writes of all members, so that all are cleared, whichever member is named.</maml:para>
       <maml:para>When it ends without an error the alarms are gone, and the cluster was seen to take a write.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member, with -Recover. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1083,11 +1085,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdDefragmentation</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member's database before and after it was defragmented.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12067,6 +12069,7 @@
       <maml:para>Give the host the new address beside the old one first, and let SSH know its key there (Get-EtcdSshHostKey). The others must reach it, which is tried. Then the member's certificates get the new address, its peers are told, and it restarts there; the others run on. It is refused where too few others would serve meanwhile. To go on with an interrupted move, run the same command again.</maml:para>
       <maml:para>API servers that name the member's old client URL in --etcd-servers lose it with the restart and go on with the others: give them the new one (Update-EtcdExternalConfig), and then take the old address off the host. Until the next renewal the certificates name both. Move one member after the other: of a cluster whose addresses all changed at once none finds another.</maml:para>
       <maml:para>A member with a DNS name or an SSH target of its own keeps them. Where the CA's key is elsewhere, renew the certificates first: Update-EtcdCertificate -AddSan.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -12107,21 +12110,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -12134,6 +12125,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -12269,6 +12272,18 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StaleData</maml:name>
+        <maml:description>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdStaleData</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Refuse</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
@@ -12279,18 +12294,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -12403,11 +12406,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMembershipChange</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A running cluster whose members changed. Its Topology is the new one, to go on with.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16299,6 +16302,7 @@
       <maml:para>It pays where 45 % and 100 MiB of a database are free, or, above 80 % of its quota, 20 %. The others are shown as Unchanged.</maml:para>
       <maml:para>etcd writes what is in use to a new file beside the old one. A member whose disk has no room for it is left alone.</maml:para>
       <maml:para>The kubelet restarts an etcd that answers nobody for 80 seconds. The first member's speed tells how long the next one would take; where that is more than 60 seconds it is refused, and -Offline is the way: etcd is stopped, defragmented by the tool of its own image, and started again.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -16677,11 +16681,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdDefragmentation</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member's database before and after it was defragmented.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16902,6 +16906,7 @@
       <maml:para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdSnapshot brings the newest to the workstation, as whole backups.</maml:para>
       <maml:para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</maml:para>
       <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -17186,11 +17191,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdBackupSchedule</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The backups that the hosts of a cluster take by themselves, and how that goes.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17247,6 +17252,7 @@
       <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
       <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
       <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -17287,21 +17293,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -17314,6 +17308,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -17449,6 +17455,18 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StaleData</maml:name>
+        <maml:description>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdStaleData</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Refuse</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
@@ -17459,18 +17477,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -17583,11 +17589,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMembershipChange</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A running cluster whose members changed. Its Topology is the new one, to go on with.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18175,6 +18181,7 @@
     </command:details>
     <maml:description>
       <maml:para>Its ID, address and data stay. New certificates name it as it is called then; the staging folder's files of the old name go, and the other hosts' kubeadmcfg.yaml follows. It is refused where too few others would serve meanwhile. An interrupted renaming is gone on with by the same command.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -18215,21 +18222,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -18242,6 +18237,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -18377,6 +18384,18 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StaleData</maml:name>
+        <maml:description>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdStaleData</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Refuse</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
@@ -18387,18 +18406,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -18511,11 +18518,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMembershipChange</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A running cluster whose members changed. Its Topology is the new one, to go on with.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18562,6 +18569,7 @@
       <maml:para>A member that serves is repaired only where its data is not that of most others (Compare-EtcdData); the alarm Corrupt is cleared then.</maml:para>
       <maml:para>The host is checked first as by Test-EtcdHost, and the others' data is saved as a snapshot in the staging folder, and verified; it holds every secret of the cluster. Without one nothing is touched, unless -SkipSnapshot is given. To go on with an interrupted repair, run the same command again, also from another workstation with the staging folder.</maml:para>
       <maml:para>With -Address it comes back on another host, with certificates for that address, which takes the CA's key. It is taken off its old host as by Remove-EtcdMember, if that can be reached. It keeps its name, its arguments, and a DNS name, which must lead to the new host. The result carries the new topology; API servers learn of it by Update-EtcdExternalConfig.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -18637,21 +18645,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -18664,6 +18660,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>120</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -18835,6 +18843,18 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StaleData</maml:name>
+        <maml:description>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdStaleData</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Refuse</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
@@ -18845,18 +18865,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -18969,11 +18977,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMembershipChange</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A running cluster whose members changed. Its Topology is the new one, to go on with.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19025,6 +19033,7 @@
     </command:details>
     <maml:description>
       <maml:para>The next member is restarted when every one that served before serves again, and has for 5 seconds. The leader hands its leadership over first. A member that does not come back ends the command: no other is touched. Each result was seen: another process, which serves.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberRestart for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -19308,11 +19317,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMemberRestart</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member whose etcd was restarted and was seen to serve again.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19321,7 +19330,7 @@
         <maml:title>---------- Example 1: Restart all members ----------</maml:title>
         <dev:code>$topology | Restart-EtcdMember</dev:code>
         <dev:remarks>
-          <maml:para>Asks for each, then takes one after the other.</maml:para>
+          <maml:para>Asks once, then takes one after the other.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -19368,6 +19377,7 @@
       <maml:para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only grow, also when a snapshot is restored a second time.</maml:para>
       <maml:para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</maml:para>
       <maml:para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdClusterRestore. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -19453,23 +19463,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19638,23 +19631,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19850,18 +19826,6 @@
         <dev:defaultValue>120</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
           <maml:para>How many hosts are worked on at the same time.</maml:para>
@@ -19972,11 +19936,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdClusterRestore</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A cluster that was made anew of a snapshot, or of one member's data, and was seen to serve.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20322,6 +20286,7 @@
     <maml:description>
       <maml:para>The manifest comes back as it was, byte for byte. Members that serve are left alone, and one that an earlier run started is only waited for. When the whole cluster was stopped, start its members together.</maml:para>
       <maml:para>A member that cannot go on with the data it has is refused, with the cmdlet that mends it: the cluster removed it meanwhile, or was founded anew, or its data is gone.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member that was started. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -20582,11 +20547,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMemberStatus</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member by the cluster's own list and by its host: how it is, and what mends it.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20631,6 +20596,7 @@
     <maml:description>
       <maml:para>The leadership is handed over first; then the manifest goes out of the kubelet's folder, to /etc/kubernetes/etcd.yaml.stopped, and etcd's end is waited for. One that does not end gets its manifest back, and nothing is killed. It is refused where the members that stay would not keep the cluster up.</maml:para>
       <maml:para>Get-EtcdMember, Get-EtcdQuorum and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count it as away: while it is, they survive one loss less.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -20914,11 +20880,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMemberStatus</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member by the cluster's own list and by its host: how it is, and what mends it.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24235,6 +24201,7 @@
       <maml:para>After Update-EtcdCluster -HoldLast, or one that has paused. Members that are new get the old version one after the other, with their data, the leader last, after a snapshot. Topology file and staging folder follow.</maml:para>
       <maml:para>Once no member is old, the data is of the new minor, and the old etcd does not start with it: that is refused. From etcd 3.6 on Update-EtcdCluster -Downgrade leads there.</maml:para>
       <maml:para>Such a downgrade it takes back, as long as one member still has the newer version: etcd cancels it, and the members that were brought back get that version again. etcd may forget a downgrade before its last member, and the staging folder does not: without that folder name the version with Update-EtcdCluster instead. The same holds on the way to an older patch.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdRun. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -24289,7 +24256,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -24451,7 +24418,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -24571,18 +24538,18 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdRun</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The record of one run of a plan: what was to be done, what was done and when, and how the cluster was afterwards. It holds no secret.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Go back ----------</maml:title>
-        <dev:code>$topology = ($topology | Undo-EtcdUpdate).Topology | Select-Object -Last 1</dev:code>
+        <dev:code>$topology = ($topology | Undo-EtcdUpdate).Topology</dev:code>
         <dev:remarks>
           <maml:para>Asks once, and ends when all members run the old version again.</maml:para>
           <maml:para></maml:para>
@@ -24619,6 +24586,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cluster ends: clients lose it. Manifests, certificates, kubeadm configurations and data lie beside their places with a time stamp in UTC, so that a member can be put together again. Naming some members only is an error: Uninstall-EtcdMember takes those off and looks after the quorum. What was half built is taken apart as far as it is there; a second run says Unchanged. The staging folder stays: Remove-EtcdStaging.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -24902,11 +24870,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMemberRemoval</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member that was taken off its host. Everything it had there lies beside its place, with a time stamp.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24915,7 +24883,7 @@
         <maml:title>---------- Example 1: End a cluster ----------</maml:title>
         <dev:code>Import-EtcdTopology ./etcd.yaml | Uninstall-EtcdCluster</dev:code>
         <dev:remarks>
-          <maml:para>Asks for each host, then takes all apart at the same time.</maml:para>
+          <maml:para>Asks once, then takes all apart at the same time.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24960,6 +24928,7 @@
       <maml:para>The manifest goes first, out of the folder whose every file the kubelet runs; then etcd's end is waited for. Only then the kubelet's drop-in and configuration, the certificates of the page's lists, kubeadmcfg.yaml and the member's data are renamed to lie beside their places with a time stamp in UTC, and the kubelet is restarted. What was half built is taken apart as far as it is there; a second run says Unchanged. A timer of Register-EtcdBackupSchedule is removed; the backups on the host stay. The topology keeps the schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
       <maml:para>All members' hosts are looked at first. A removal by which the running cluster stops answering is refused without -AllowQuorumLoss, and so is one where too few others can be asked. The leadership is moved away first. The members that stay still count this one as theirs: their cluster's size does not change by this.</maml:para>
       <maml:para>To put a member back, rename its data back first, then run Install-EtcdCluster: a member that its cluster knows does not start with an empty directory ("has already been bootstrapped" in etcd's log).</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -25243,11 +25212,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdMemberRemoval</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member that was taken off its host. Everything it had there lies beside its place, with a time stamp.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25771,6 +25740,7 @@
     </command:details>
     <maml:description>
       <maml:para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the hosts, in /var/lib/etcdha/backups.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -26007,11 +25977,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdBackupSchedule</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The backups that the hosts of a cluster take by themselves, and how that goes.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26058,6 +26028,7 @@
       <maml:para>It works when everything has expired, when files are missing, and after an earlier run was interrupted: run it again. Before anything is touched every host is looked at, and refused where the staging folder's CA is not the one its etcd trusts, or where the peer certificate would not name an address from which the host reaches the others.</maml:para>
       <maml:para>Where a CA elsewhere signed the requests of New-EtcdCertificateRequest, it makes new keys and requests, and the hosts keep what they have. Have the requests signed, take the answers with Import-EtcdCertificate, and run it again: then they are brought to the hosts.</maml:para>
       <maml:para>After the members, the topology's control plane hosts get the API servers' client certificate, and every member is queried from each of them with it. A control plane host that cannot be reached is an error and does not stop the renewal on the other hosts. If the topology lists no control plane hosts, a warning says that their certificate was not checked.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdCertificateRenewal or EtcdCertificateRequest for each certificate, and an EtcdEndpointHealth for each query from a control plane host. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -26421,29 +26392,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdCertificateRenewal</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A certificate that was renewed where it is used, and seen to work there. No key material.</maml:para>
-        </maml:description>
-      </command:returnValue>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdCertificateRequest</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A certificate request in the staging folder, to be signed by a CA whose key is elsewhere.</maml:para>
-        </maml:description>
-      </command:returnValue>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdEndpointHealth</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The health of one endpoint, as etcdctl endpoint health and endpoint status judge it.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26515,7 +26468,8 @@
       <maml:para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
       <maml:para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members together, and then of the API servers.</maml:para>
       <maml:para>API servers on the topology's control plane hosts get their files in each pass. An API server reads the CA only at start, so the second pass begins by restarting them, one at a time: it sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml and waits until the new process answers /readyz. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. You must restart an API server that is not a static pod yourself; the rotation stops for that. An API server keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</maml:para>
-      <maml:para>Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
+      <maml:para>Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and a run that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Pass Trust to get the new CA first. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each pass and member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -27063,11 +27017,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdAuthorityUpdate</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>What one pass of a CA's rotation did to a member, and how that was proven.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27131,7 +27085,8 @@
       <maml:para>etcd takes one minor at a time, and some only from a certain patch on. A longer way is gone version by version, each begun when all members have the one before. Arguments that have another name in the new etcd are renamed. Nothing else on the hosts changes: where more than etcd differs from the topology and the parameters, it is refused.</maml:para>
       <maml:para>On the way from etcd 3.5 to 3.6 each member's data is looked through, while it is stopped, for what clients of etcd 2 left: etcd 3.6 would not start with it. Between etcd 3.4 and 3.5 no users may have to log in.</maml:para>
       <maml:para>With -Downgrade the version may be of the minor before, from etcd 3.6 on: after the snapshot etcd makes its data fit for it, and then members follow one after the other. Until the last one has it, Undo-EtcdUpdate takes that back.</maml:para>
-      <maml:para>With -HoldLast one member keeps its version. As long as it does, Undo-EtcdUpdate can go back. The topology's file and the staging folder follow; the result is the record of each run, with the new topology.</maml:para>
+      <maml:para>With -HoldLast one member keeps its version. As long as it does, Undo-EtcdUpdate can go back. The topology's file and the staging folder follow; the result has the new topology.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun for each version. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -27220,7 +27175,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -27427,7 +27382,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -27637,7 +27592,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -27757,18 +27712,18 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdRun</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The record of one run of a plan: what was to be done, what was done and when, and how the cluster was afterwards. It holds no secret.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: A new patch ----------</maml:title>
-        <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology | Select-Object -Last 1</dev:code>
+        <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology</dev:code>
         <dev:remarks>
           <maml:para>Asks once, and ends when all members run it. What follows must know the new version: so the new topology is kept.</maml:para>
           <maml:para></maml:para>
@@ -27776,7 +27731,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: A new minor, with time to think it over ----------</maml:title>
-        <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology | Select-Object -Last 1</dev:code>
+        <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology</dev:code>
         <dev:remarks>
           <maml:para>One member stays old. Run it again without -HoldLast to end the update, or Undo-EtcdUpdate to go back.</maml:para>
           <maml:para></maml:para>
@@ -27784,7 +27739,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Back to the minor before ----------</maml:title>
-        <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade).Topology | Select-Object -Last 1</dev:code>
+        <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade).Topology</dev:code>
         <dev:remarks>
           <maml:para>All members run etcd 3.6, and get 3.5 with the data they have.</maml:para>
           <maml:para></maml:para>
@@ -27833,6 +27788,7 @@
       <maml:para>kubeadm's own record, the ConfigMap kubeadm-config, gets the endpoints last, through kubectl on one of the hosts. Where that cannot be done it stays as it was, and a warning says what to write there.</maml:para>
       <maml:para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</maml:para>
       <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdExternalConfigUpdate for each host and for the ConfigMap. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -28139,11 +28095,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdExternalConfigUpdate</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A control plane that was told where etcd's members are, and seen to use them. It names no Member: piped into the next cmdlet it means the whole cluster.</maml:para>
+          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>

@@ -56,6 +56,19 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
 
+    /// <summary>The status of members, with etcd's last log lines for those that are not healthy.</summary>
+    /// <param name="members">Null for all members that the topology or the cluster has.</param>
+    public async Task<List<EtcdMemberStatus>> StatusOfAsync(
+        ClusterView view, IReadOnlyList<EtcdMember>? members, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdMemberStatus> all = await MemberStatuses.OfAsync(view, Hosts, StagingPath, cancellationToken);
+        return [.. all.Where(status => members is null || members.Any(member => member.Name == status.Member?.Name))];
+    }
+
+    /// <summary>Locks those of some hosts that can be reached, for a procedure that need not keep a quorum.</summary>
+    public Task LockReachableAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+        => ClusterLock.AcquireReachableAsync(Hosts, members, cancellationToken);
+
     /// <summary>Works on hosts in parallel. A host that fails goes to <see cref="RunEvents.HostFailed"/>, and the others go on.</summary>
     public Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)

@@ -54,12 +54,11 @@ internal sealed class ClusterGuard(
     }
 
     /// <summary>Applies the identity rule to the host that a member is about to get.</summary>
-    /// <param name="newHosts">Connections that reach the member at its new address.</param>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
-    public async Task CheckNewHostAsync(ClusterHosts newHosts, EtcdMember member, CancellationToken cancellationToken)
+    public async Task CheckNewHostAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        InspectedHost? host = await newHosts.InspectAsync(member, InspectedHost.Query(topology, member), cancellationToken);
-        if ((host is null ? RefusalOf(newHosts.NameOf(member)) : HostIdentityRule.OfForeignHost(_facts, host)) is { } refusal)
+        InspectedHost? host = await hosts.InspectAsync(member, InspectedHost.Query(topology, member), cancellationToken);
+        if ((host is null ? RefusalOf(hosts.NameOf(member)) : HostIdentityRule.OfForeignHost(_facts, host)) is { } refusal)
         {
             throw refusal;
         }

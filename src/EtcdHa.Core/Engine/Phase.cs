@@ -34,6 +34,8 @@ internal sealed record Phase(string Id, string Description)
 
     /// <summary>This phase if the condition holds, and otherwise one that is not needed.</summary>
     public Phase When(bool condition) => condition ? this : new(Id, Description);
+
+    public override string ToString() => $"{Id}: {Description}";
 }
 
 /// <summary>Builds the entries of <see cref="Phase.Pending"/>.</summary>

@@ -15,6 +15,9 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>Takes the hosts' locks. Null locks every member's host that can be reached, which must be a majority.</summary>
     public PhaseStep? Lock { get; init; }
 
+    /// <summary>The <see cref="Lock"/> of a plan that changes no member's host.</summary>
+    public static PhaseStep NoHosts { get; } = _ => Task.CompletedTask;
+
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 }
 
@@ -37,7 +40,10 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     /// when it holds the locks.</summary>
     public abstract Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken);
 
-    public virtual ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => CloseAsync();
+
+    /// <summary>Closes the connections and files that the procedure has opened.</summary>
+    protected virtual ValueTask CloseAsync() => ValueTask.CompletedTask;
 }
 
 /// <summary>A procedure whose phases are a pure function of an observed state.</summary>

@@ -34,12 +34,12 @@ internal static class ProcedureText
             EtcdRunOutcome.Refused => "Nothing was changed.",
             EtcdRunOutcome.Failed => $"{Progress(operation.Phases)} {State(operation.Quorum)} "
                 + "Fix the cause, then run the same command again to resume.",
-            _ => "All phases completed on the other hosts.",
+            _ => "All other changes were made.",
         }));
 
     private static IEnumerable<string> Lines(Phase phase, int number) =>
     [
-        string.Create(CultureInfo.InvariantCulture, $"{number,2}. {phase.Id}: {phase.Description}"),
+        string.Create(CultureInfo.InvariantCulture, $"{number,2}. {phase}"),
         .. phase.Pending.GroupBy(change => change.Action, change => change.Target)
             .Select(same => $"{Indent}{string.Join(", ", same)}: {same.Key}"),
         .. phase.IsPointOfNoReturn ? [Indent + "NO ROLLBACK is possible once this phase has started."] : Array.Empty<string>(),
@@ -48,9 +48,9 @@ internal static class ProcedureText
     private static string Progress(IReadOnlyList<EtcdPhase> phases)
     {
         string completed = Ids(EtcdPhaseOutcome.Completed);
-        bool isPastReturn = phases.Any(phase => phase is { IsPointOfNoReturn: true, Outcome: EtcdPhaseOutcome.Completed });
+        bool isPastReturn = phases.Any(phase => phase is { IsPointOfNoReturn: true, Outcome: not EtcdPhaseOutcome.NotStarted });
         return $"Completed phases: {completed}. Failed phase: {Ids(EtcdPhaseOutcome.Failed)}."
-            + (isPastReturn ? " A rollback is no longer possible." : "");
+            + (isPastReturn ? " The point of no return was reached." : "");
 
         string Ids(EtcdPhaseOutcome outcome)
             => string.Join(", ", phases.Where(phase => phase.Outcome == outcome).Select(phase => phase.Id).DefaultIfEmpty("none"));

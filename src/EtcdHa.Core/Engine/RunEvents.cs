@@ -13,6 +13,12 @@ internal record RunEvents
     /// <summary>A member's host failed; the others go on.</summary>
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
+    /// <summary>A check of the whole cluster failed; the step goes on.</summary>
+    public Action<Exception> Failed { get; init; } = _ => { };
+
+    /// <summary>Something failed that must not stop the procedure, and that running it again would not fix.</summary>
+    public Action<Exception> Incomplete { get; init; } = _ => { };
+
     /// <summary>A row for <see cref="EtcdOperation.Details"/>.</summary>
     public Action<object> Detail { get; init; } = _ => { };
 

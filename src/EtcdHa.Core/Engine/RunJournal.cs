@@ -41,7 +41,8 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
 
         if (_lock is { IsExclusive: false })
         {
-            hostRun.Log.Warning($"The file system of {stagingPath} knows no locks: another run on this staging folder would not be noticed.");
+            hostRun.Log.Warning(
+                $"The file system of {stagingPath} knows no locks: another run on this staging folder would not be noticed.");
         }
 
         try
@@ -67,10 +68,11 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
 
     /// <param name="number">The position of the phase in the plan, from 1.</param>
     public void PhaseStarting(int number, Phase phase)
-        => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = $"{phase.Id}: {phase.Description}" });
+        => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = phase.ToString() });
 
     public void PhaseEnded(int number, bool isDone) => _journal?.Add(
-        Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPlanStepOutcome.Done : EtcdPlanStepOutcome.Failed)}" }, wait: false);
+        Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPlanStepOutcome.Done : EtcdPlanStepOutcome.Failed)}" },
+        wait: false);
 
     public void StepStarting(EtcdPlanStep planStep)
         => _journal?.Add(OfStep("step", planStep) with { Action = $"{planStep.Action}: {planStep.Target}" });
@@ -111,7 +113,8 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
     {
         EtcdRunJournal? earlier = WorkstationJournal.Read(stagingPath).FirstOrDefault(r => r.RunId != Identity.RunId);
         _journal = WorkstationJournal.Open(stagingPath);
-        if (earlier is { State: EtcdRunState.Interrupted or EtcdRunState.Running } && !WorkstationJournal.WasNoted(stagingPath, earlier.RunId))
+        if (earlier is { State: EtcdRunState.Interrupted or EtcdRunState.Running }
+            && !WorkstationJournal.WasNoted(stagingPath, earlier.RunId))
         {
             hostRun.Log.Warning(RunText.Interrupted(earlier with { State = EtcdRunState.Interrupted }));
             _journal.Add(Line("noted") with { RunId = earlier.RunId });

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 
 namespace EtcdHa.Core.Engine;
 
@@ -10,6 +11,7 @@ internal sealed class Runner
     private static readonly TimeSpan StateTimeout = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentQueue<Failure> _failures = [];
+    private readonly ConcurrentQueue<Failure> _deferred = [];
     private readonly ConcurrentQueue<object> _details = [];
     private readonly ConcurrentDictionary<string, bool> _warnings = new(StringComparer.Ordinal);
     private readonly ClusterContext _context;
@@ -25,6 +27,8 @@ internal sealed class Runner
         _context = context.With(context.Events with
         {
             HostFailed = (member, error) => _failures.Enqueue(new(error, member)),
+            Failed = error => _failures.Enqueue(new(error)),
+            Incomplete = error => _deferred.Enqueue(new(error)),
             Detail = _details.Enqueue,
 
             // Both observations find the same things to warn about.
@@ -67,12 +71,12 @@ internal sealed class Runner
         if (!shown.HasChanges)
         {
             _phases = [];
-            return AddLeftOut(shown) ? EtcdRunOutcome.Refused : EtcdRunOutcome.Unchanged;
+            return AddDeferredFailures(shown) ? EtcdRunOutcome.Refused : EtcdRunOutcome.Unchanged;
         }
 
         if (!await confirm(ProcedureText.Plan(shown)))
         {
-            return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
+            return AddDeferredFailures(shown) ? EtcdRunOutcome.Refused : null;
         }
 
         // The hosts' journals record a failure unless the run reaches its end.
@@ -150,7 +154,7 @@ internal sealed class Runner
         }
 
         bool hasFailed = !_failures.IsEmpty;
-        bool isIncomplete = AddLeftOut(plan);
+        bool isIncomplete = AddDeferredFailures(plan);
         return (hasFailed || isIncomplete) && !_hasChanged ? EtcdRunOutcome.Refused
             : hasFailed ? EtcdRunOutcome.Failed
             : isIncomplete ? EtcdRunOutcome.Partial
@@ -161,14 +165,15 @@ internal sealed class Runner
     private async Task RunPhaseAsync(Phase phase, int index, RunJournal journal, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        long start = _context.Clock.GetTimestamp();
-        _context.Events.Progress(null, phase.Description);
+        (long start, int deferred) = (_context.Clock.GetTimestamp(), _deferred.Count);
+        _context.Events.Progress(null, string.Create(CultureInfo.InvariantCulture, $"[{index + 1}/{_phases.Length}] {phase}"));
         bool isDone = await TryAsync(ApplyAsync, cancellationToken) && await TryAsync(phase.Verify, cancellationToken);
         if (!isDone)
         {
             await TryAsync(phase.OnFailure, cancellationToken);
         }
 
+        isDone &= _deferred.Count == deferred;
         _phases[index] = _phases[index] with
         {
             Outcome = isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed,
@@ -205,10 +210,11 @@ internal sealed class Runner
         return _failures.Count == before;
     }
 
-    private bool AddLeftOut(ProcedurePlan plan)
+    private bool AddDeferredFailures(ProcedurePlan plan)
     {
-        plan.LeftOut.ToList().ForEach(_failures.Enqueue);
-        return plan.LeftOut.Count > 0;
+        List<Failure> deferred = [.. plan.LeftOut, .. _deferred];
+        deferred.ForEach(_failures.Enqueue);
+        return deferred.Count > 0;
     }
 
     private static IEnumerable<(string Phase, EtcdPhaseChange Change)> ChangesOf(ProcedurePlan plan)

@@ -143,10 +143,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// way, because the old one may no longer work.</summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {
-        if (KeyOf(before) != KeyOf(after))
+        if (before != after && !_redirects.ContainsKey(HostKey.Of(before)))
         {
             await CloseAsync(before);
-            _redirects[KeyOf(before)] = after;
+            _unreported.TryRemove(HostKey.Of(before), out _);
+            _redirects[HostKey.Of(before)] = after;
         }
     }
 

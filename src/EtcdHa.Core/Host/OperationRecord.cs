@@ -28,6 +28,15 @@ internal static class OperationRecord
         """.ReplaceLineEndings("\n"),
         answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Visible(row[1])));
 
+    /// <summary>The finishing commands that the members' hosts record for one kind of operation. Skips hosts that do not answer.</summary>
+    public static async Task<IReadOnlyList<string>> FindAsync(
+        ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
+    {
+        IReadOnlyDictionary<OperationKind, string>?[] found =
+            await Task.WhenAll(members.Select(member => hosts.TryQueryAsync(member, Query, TimeSpan.FromSeconds(10), cancellationToken)));
+        return [.. found.Select(records => records?.GetValueOrDefault(kind)).OfType<string>()];
+    }
+
     /// <summary>Writes the record on every connected host. The caller holds their locks.</summary>
     public static Task BeginAsync(ClusterHosts hosts, OperationKind kind, string finishCommand, CancellationToken cancellationToken)
         => hosts.ChangeConnectedAsync(

@@ -197,13 +197,8 @@ internal sealed class StagingFolder
         return new StagingRemoval(removed, remaining);
     }
 
-    /// <summary>Deletes what the folder has of a member that is called otherwise now.</summary>
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: a run works with the folder.</exception>
-    public void RemoveMember(EtcdMember member)
-    {
-        using StagingLock held = StagingLock.Take(Path);
-        RemoveFrom(MemberFolder(member), [], []);
-    }
+    /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
+    public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
     // /etc/kubernetes of a member's host has its certificates where this folder has the CA alone; so has a control plane's.
     private void RefuseHostsFolder()

@@ -16,10 +16,11 @@ public sealed record EtcdOperation
     /// <summary>The staging folder, as an absolute path: binds to the next cmdlet.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>How the run ended. Partial means that all phases completed, but a host was left out.</summary>
+    /// <summary>How the run ended. Partial means that it reached its end, but without a host or with another error.</summary>
     public required EtcdRunOutcome Outcome { get; init; }
 
-    /// <summary>The phases of the plan, in order. Empty if there was nothing to do, or if the run was refused before it had a plan.</summary>
+    /// <summary>The phases of the plan, in order. Empty if there was nothing to do, or if the run was refused before it had a
+    /// plan.</summary>
     public required IReadOnlyList<EtcdPhase> Phases { get; init => field = IndexedList.Of(value); }
 
     /// <summary>What the phases reported, in order. The help of each cmdlet names the types.</summary>

@@ -5,7 +5,6 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
@@ -108,13 +107,16 @@ internal sealed class RunningCluster : IAsyncDisposable
         List<EtcdCertificateRenewal> rows = [];
         await using ClusterHosts hosts = Connections();
         using CertificateRenewal renewal = Renewal(hosts);
-        RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
         EtcdMember[] members = [.. Topology.Members.Where((_, i) => only is null || i == only)];
-        IReadOnlyList<MemberRenewal> found = await renewal.ObserveAsync(members, names ?? KubeadmCertificates.LeafNames, within, events, Token);
-        if (found.Count == members.Length)
+        try
         {
+            IReadOnlyList<MemberRenewal> found = await renewal.ObserveAsync(members, names ?? KubeadmCertificates.LeafNames, within, Token);
             hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificate", DateTimeOffset.UtcNow).RunId));
-            await renewal.RenewAllAsync([.. found.Where(r => r.Names.Count > 0)], rows.Add, events, Token);
+            await renewal.RenewAllAsync([.. found.Where(r => r.Names.Count > 0)], rows.Add, Token);
+        }
+        catch (HostsFailedException)
+        {
+            Assert.NotEmpty(Failures);
         }
 
         return rows;
@@ -125,7 +127,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         await using ClusterHosts hosts = Connections();
         using CertificateRenewal renewal = Renewal(hosts);
-        return Assert.Single(await renewal.ObserveAsync([Topology.Members[0]], KubeadmCertificates.LeafNames, null, RunEvents.Silent, Token));
+        return Assert.Single(await renewal.ObserveAsync([Topology.Members[0]], KubeadmCertificates.LeafNames, null, Token));
     }
 
     /// <summary>Restarts the first member as Restart-EtcdMember does.</summary>
@@ -187,23 +189,12 @@ internal sealed class RunningCluster : IAsyncDisposable
         _kubelets = Task.WhenAll(Enumerable.Range(0, _hosts.Count).Select(RunKubeletAsync));
     }
 
-    /// <summary>Replaces the CA as the cmdlet does.</summary>
-    /// <param name="record">Called when the rotation is recorded on the hosts.</param>
-    public async Task<IReadOnlyList<EtcdAuthorityUpdate>> RotateAsync(Func<CancellationToken, Task>? record = null)
+    /// <summary>Runs a procedure as its cmdlet does.</summary>
+    public async Task<EtcdOperation> RunAsync(Func<ClusterContext, Procedure> create, Func<string, Task<bool>>? confirm = null)
     {
-        List<EtcdAuthorityUpdate> rows = [];
         await using ClusterHosts hosts = Connections();
-        using CertificateRenewal renewal = Renewal(hosts);
         await using var health = new EtcdClusterClient(Probe(), hosts, StagingPath, TimeSpan.FromSeconds(5));
-        hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Update-EtcdCertificateAuthority", DateTimeOffset.UtcNow).RunId));
-        RunEvents events = new() { HostFailed = (member, error) => Failures[member.Name] = error };
-        var rotation = new CaRotator(new(Topology, StagingPath, hosts, health) { Events = events }, new(), renewal, [], rows.Add)
-        {
-            Record = record ?? (_ => Task.CompletedTask),
-        };
-        await rotation.IsCaExpiredAsync(Token);
-        await rotation.RunAsync([EtcdAuthorityPass.Trust, EtcdAuthorityPass.Leaves, EtcdAuthorityPass.Drop], Token);
-        return rows;
+        return await Context(hosts, health).RunAsync(create, confirm);
     }
 
     /// <summary>Makes keys and requests for a member.</summary>
@@ -228,10 +219,14 @@ internal sealed class RunningCluster : IAsyncDisposable
         }
     }
 
-    private CertificateRenewal Renewal(ClusterHosts hosts) => new(
-        new(Topology, StagingPath, hosts, new FakeHealth()) { Settings = new() { HealthTimeout = TimeSpan.FromSeconds(60) }, Events = new() { Warning = Warnings.Add } },
-        new ServedCertificates(new Connector(this), directFirst: true),
-        Probe());
+    private CertificateRenewal Renewal(ClusterHosts hosts) => new(Context(hosts, new FakeHealth()));
+
+    private ClusterContext Context(ClusterHosts hosts, IEtcdClusterClient health) => new(Topology, StagingPath, hosts, health)
+    {
+        Settings = new() { HealthTimeout = TimeSpan.FromSeconds(60), StabilityPeriod = TimeSpan.FromSeconds(1) },
+        Events = new() { Warning = Warnings.Add, HostFailed = (member, error) => Failures[member.Name] = error },
+        Ssh = new(new Connector(this), Targets),
+    };
 
     private ClusterHosts Connections() => new(
         new Connector(this),
@@ -282,8 +277,9 @@ internal sealed class RunningCluster : IAsyncDisposable
         return new EtcdClientCredentials(File.ReadAllText(Folder.CaCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
     }
 
-    private static HealthProbe Probe()
-        => new(new EtcdHealthClient(), null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)));
+    private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+
+    private static HealthProbe Probe() => new(new EtcdHealthClient(), null, Targets);
 
     private int IndexOf(EtcdMember member) => Topology.Members.ToList().FindIndex(m => m.Name == member.Name);
 

@@ -82,8 +82,17 @@ internal sealed class ScriptResult(IReadOnlyList<PSObject> output, PSDataStreams
 
     public RuntimeException? Terminating { get; } = terminating;
 
+    /// <summary>The ids of all errors. The one error of a failed operation stands for every error of that run.</summary>
+    public IEnumerable<string> ErrorIds => Errors.SelectMany(error => error.Exception is EtcdHaException { Operation: { } run }
+        ? run.Errors.Select(e => e.ErrorId)
+        : [error.FullyQualifiedErrorId.Split(',')[0]]);
+
     /// <summary>The output as its base objects.</summary>
-    public IEnumerable<T> As<T>() => Output.Select(o => o.BaseObject).Cast<T>();
+    public IEnumerable<T> As<T>() => Rows<T>(Output.Select(o => o.BaseObject));
+
+    /// <summary>Casts objects. An operation stands for its details, unless operations are asked for.</summary>
+    public static IEnumerable<T> Rows<T>(IEnumerable<object?> objects)
+        => objects.SelectMany(o => o is EtcdOperation run && typeof(T) != typeof(EtcdOperation) ? run.Details : [o!]).Cast<T>();
 
     public string Text() => string.Join('\n', Output);
 

@@ -100,6 +100,7 @@ public sealed class HelpTests : IDisposable
     [Theory]
     [InlineData("about_EtcdHa")]
     [InlineData("about_EtcdHa_Errors")]
+    [InlineData("about_EtcdHa_Operations")]
     [InlineData("about_EtcdHa_Topology")]
     public void Get_Help_finds_the_topics_of_a_module_on_the_module_path(string topic)
     {

@@ -52,15 +52,12 @@ internal sealed class QuorumGuard(
 
     /// <summary>Refuses a disruption that no waiting could make safe. It does not replace the check just before the disruption.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>; nothing was changed.</exception>
-    public async Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
-    {
-        ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
-        disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
-        if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.No } decision && !settings.MayLoseQuorum)
-        {
-            throw NotKept(disruption, decision);
-        }
-    }
+    public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
+        => RequirePossibleAsync([disruption], cancellationToken);
+
+    /// <summary>The same for members that are disrupted one at a time.</summary>
+    public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+        => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
     /// <summary>Takes the locks of all hosts that can be reached. Two runs that each hold a majority have one in common: so a host that
     /// cannot be reached keeps nobody from working, and no two work at the same time.</summary>
@@ -487,6 +484,24 @@ internal sealed class QuorumGuard(
             }
 
             await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
+        }
+    }
+
+    private async Task RequirePossibleAsync(Disruption[] disruptions, CancellationToken cancellationToken)
+    {
+        if (settings.MayLoseQuorum)
+        {
+            return;
+        }
+
+        ClusterView view = await _observer.ObserveAsync([.. disruptions.SelectMany(d => d.Members)], cancellationToken);
+        foreach (Disruption planned in disruptions)
+        {
+            Disruption disruption = await DataComparison.WithDivergentMembersAsync(planned, health, view, cancellationToken);
+            if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.No } decision)
+            {
+                throw NotKept(disruption, decision);
+            }
         }
     }
 

@@ -119,7 +119,7 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         // Only the leader's host takes backups, so the recent ones may be on the host that left.
         using var patience = new CancellationTokenSource(QueryTime);
-        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, TimeProvider.System, cancellationToken, patience.Token);
+        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, patience.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
             EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];

@@ -12,16 +12,9 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>
-/// Gives a running cluster another CA without an outage, in three passes. Each does what is not done yet, by the staging folder and by what
-/// the members themselves do with clients of both CAs, and is proven before the next one begins.
-/// </summary>
-/// <param name="renewal">Renews leaf certificates with the staging folder's CA.</param>
-/// <param name="clients">The control plane's hosts.</param>
-/// <param name="updated">Told of each member that a pass is done with.</param>
-internal sealed class CaRotator(
-    ClusterContext context, RotationRequest request, CertificateRenewal renewal, IReadOnlyList<ClientRenewal> clients,
-    Action<EtcdAuthorityUpdate> updated)
+/// <summary>The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action does only what is not done yet, judging
+/// by the staging folder and by how the members treat clients of both CAs.</summary>
+internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
     // The time that the cluster has to be healthy before a rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
@@ -29,74 +22,304 @@ internal sealed class CaRotator(
     // The time that a member has, once it is healthy again, to accept and reject the expected clients.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
-    private readonly StagingFolder _folder = new(context.StagingPath);
+    private readonly StagingFolder _folder = context.Staging;
     private readonly StagedRotation _rotation = new(context.Staging, request.IsRollback);
-    private readonly HostFailures _failures = new(context.Events);
     private readonly OldCaKey _oldKey = new(context.Topology);
-    private readonly RotationFiles _files = new(
-        context.Topology, context.Staging, new StagedRotation(context.Staging, request.IsRollback),
-        context.Log);
+    private readonly RotationFiles _files = new(context.Topology, context.Staging, new(context.Staging, request.IsRollback), context.Log);
+    private readonly CertificateRenewal _renewal = new(context);
+    private readonly ControlPlaneHosts _controlPlane = new(context);
 
-    private bool _isCaExpired;
+    public string MemberCaPath => _files.OfMember;
 
-    /// <summary>Saves the data of a cluster that serves, before its rotation begins; null: nobody does.</summary>
-    public Func<CancellationToken, Task>? Save { get; init; }
+    public string ApiServerCaPath => _files.OfApiServer;
 
-    /// <summary>Records a new rotation on the hosts. It runs after all checks, so a refused run leaves an earlier record as it is.</summary>
-    public Func<CancellationToken, Task> Record { get; init; } = _ => Task.CompletedTask;
+    public string OldKeyPath => _oldKey.Path;
 
-    /// <summary>The API servers on the control plane hosts.</summary>
-    public RotationApiServers ApiServers { get; init; } = new([], TimeSpan.Zero, context.Events, context.Clock);
-
-    // An API server must know a CA before that CA signs. During a rollback, all API servers trust the old CA unless it was dropped.
-    private bool IsApiServerRestartPending
-        => _rotation.Begun is null or EtcdAuthorityPass.Trust && (!request.IsRollback || _rotation.WasOldDropped);
-
-    // An interrupted replacement of an expired CA resumes as the last pass. Its API servers may still trust only the expired CA.
-    private bool IsExpiredCaBeingDropped => _rotation.Begun == EtcdAuthorityPass.Drop
-        && CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow();
-
-    /// <summary>Whether these passes restart the API servers. Call <see cref="IsCaExpiredAsync"/> first.</summary>
-    public bool RestartsApiServers(IEnumerable<EtcdAuthorityPass> passes)
-        => _isCaExpired || IsExpiredCaBeingDropped || (passes.Contains(EtcdAuthorityPass.Leaves) && IsApiServerRestartPending);
-
-    /// <summary>Takes passes, in order. A member that fails is told of and ends them; the next run goes on there.</summary>
-    /// <returns>True when none failed.</returns>
-    /// <exception cref="EtcdClusterException"><c>AuthorityNotProven</c>, <c>ClientsUnknown</c>: the next pass would cut somebody off, and
-    /// was not begun.</exception>
-    public async Task<bool> RunAsync(IEnumerable<EtcdAuthorityPass> passes, CancellationToken cancellationToken)
+    /// <exception cref="EtcdClusterException"><c>AuthorityPassRefused</c>.</exception>
+    public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
-        foreach ((string doing, Func<CancellationToken, Task> doAsync) in _isCaExpired ? PhasesAfterEnd : passes.SelectMany(PhasesOf))
+        if (_rotation.HasEnded)
         {
-            context.Events.Progress(null, doing);
-            await doAsync(cancellationToken);
-            if (_failures.Count > 0)
-            {
-                return false;
-            }
+            return new() { HasEnded = true };
         }
 
-        return true;
+        // A pass that is out of order is refused before any connection to the control plane.
+        EtcdAuthorityPass? begun = _rotation.Begun;
+        RotationOrder.Of(begun, request.Pass, request.IsRollback);
+        IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
+        bool isLockedOut = await IsLockedOutAsync(cancellationToken);
+        IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
+        if (isLockedOut)
+        {
+            context.Events.Warning($"The certificate authority of {context.Topology} has ended, and the members let nobody in. They get a "
+                + "new one and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
+        }
+        else if (unknown.Count > 0)
+        {
+            context.Events.Warning($"Clients that are not known are connected to {context.Topology}: {string.Join(", ", unknown)}. "
+                + "They must trust the CA that stays before it signs, and have a certificate by it before the other one is dropped.");
+        }
+
+        return new()
+        {
+            Begun = begun,
+            HasStagedCa = _folder.Files.Exists(_folder.CaCertificatePath),
+            HasOldKey = begun is null ? _folder.Files.Exists(_folder.CaKeyPath) : _rotation.HasOldKey,
+            WasOldDropped = _rotation.WasOldDropped,
+            IsOutgoingExpired = CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow(),
+            IsLockedOut = isLockedOut,
+            UnknownClients = unknown,
+            ControlPlane = controlPlane,
+        };
     }
 
-    /// <summary>Whether the CA that goes has ended and no member serves any more. Then there is nothing that passes could keep up: all
-    /// members are given another CA at once, and restart together.</summary>
-    public async Task<bool> IsCaExpiredAsync(CancellationToken cancellationToken)
+    /// <summary>Waits for an election or a busy member, and refuses a cluster with any other problem.</summary>
+    public async Task RequireHealthyAsync(CancellationToken cancellationToken)
+    {
+        ClusterView view = await context.StartPoll(HealthyTimeout).UntilAsync(
+            () => quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
+        if (view.Quorum.Problems is { Count: > 0 } problems)
+        {
+            throw new EtcdClusterException(EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems));
+        }
+    }
+
+    /// <summary>Refuses hosts that trust another CA, and members whose certificates could not be reissued later.</summary>
+    public async Task RequireReplaceableAsync(RotationState state, CancellationToken cancellationToken)
+    {
+        if (!state.IsLockedOut)
+        {
+            await ObserveCertificatesAsync(cancellationToken);
+        }
+
+        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
+        foreach (ControlPlaneHost host in state.ControlPlane)
+        {
+            await RequireOwnCaAsync(host, cancellationToken);
+        }
+    }
+
+    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>: the next pass would cut these clients off.</exception>
+    public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
+        : throw new EtcdClusterException(EtcdError.ClientsUnknown, context.Topology, string.Join(", ", unknownClients));
+
+    /// <exception cref="EtcdHaException"><c>CertificateAuthorityKeyMissing</c>, <c>ClientsUnknown</c>,
+    /// <c>AuthorityNotProven</c>.</exception>
+    public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
+    {
+        if (state.IsBeforeSigning)
+        {
+            await RequireKeyAsync(cancellationToken);
+        }
+
+        // During a rollback, every client still has what it needs, unless the old CA was dropped.
+        if (!request.IsRollback || state.WasOldDropped)
+        {
+            await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
+        }
+
+        if (state.IsBeforeSigning)
+        {
+            using RotationVerifier verification = Verifier(EtcdAuthorityPass.Trust);
+            await ForEachAsync((member, _, token) => verification.RequireAsync(member, TimeSpan.Zero, token), cancellationToken);
+        }
+    }
+
+    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>, <c>AuthorityNotProven</c>.</exception>
+    public async Task RequireReadyToDropAsync(RotationState state, CancellationToken cancellationToken)
+    {
+        await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
+        if (OldLeaves(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
+        {
+            string why = $"{string.Join(", ", old)}: not signed by the CA that stays, or not served";
+            throw new EtcdClusterException(EtcdError.AuthorityNotProven, old.Key, why);
+        }
+    }
+
+    /// <summary>Takes the CA's certificate from the hosts. Replacing a CA does not need its key.</summary>
+    public async Task FetchCaAsync(CancellationToken cancellationToken)
+    {
+        var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        await ForEachAsync(
+            async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.OfMember, token),
+            cancellationToken);
+        string cas = string.Concat(context.Topology.Members.SelectMany(m => Pem.Certificates(trusted[m.Name]))
+            .Select(der => Pem.Write(Pem.Certificate, der)).Distinct());
+        if (cas.Length > 0)
+        {
+            context.Events.Warning(
+                $"The staging folder {context.StagingPath} has no CA. The members' certificates go on working without it until they "
+                + "end; the CA's certificate was taken from the hosts, and its key is not needed for a new CA to take its place.");
+            _folder.Files.WriteText(_folder.CaCertificatePath, cas);
+        }
+    }
+
+    public Task RecordAsync(CancellationToken cancellationToken) => OperationRecord.BeginAsync(
+        context.Hosts, OperationKind.CaRotation,
+        $"Update-EtcdCertificateAuthority, with the staging folder {context.StagingPath} of {context.Run.Identity.Owner}",
+        cancellationToken);
+
+    public Task EndRecordUnlessBegunAsync(CancellationToken cancellationToken)
+        => _rotation.Begun is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)
+            : Task.CompletedTask;
+
+    public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
+        context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm }, context.Clock.GetUtcNow(),
+        cancellationToken);
+
+    /// <summary>Makes the members trust the CAs of a pass. etcd reads them only at start, so a member is restarted unless an earlier run
+    /// has done that.</summary>
+    /// <param name="areCutOff">True if no member accepts a client, so that all restart together.</param>
+    public async Task TrustAsync(EtcdAuthorityPass pass, bool areCutOff, CancellationToken cancellationToken)
+    {
+        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
+        Enter(pass);
+        using RotationVerifier verification = Verifier(pass);
+        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
+        await ForEachAsync(
+            async (member, session, token) =>
+            {
+                (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
+                (IReadOnlyList<EtcdAuthorityProbe> seen, string? wrong) = await verification.TryAsync(member, token);
+                bool hasRead = verification.CanProbeBothCas
+                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.OfMember), token);
+                if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
+                {
+                    done.Add(Row(pass, session, member, [.. changes.Select(c => c.ToResult())], seen));
+                }
+            },
+            cancellationToken);
+        Report(done);
+        if (context.Topology.Members.Except(done.Select(row => row.Member)).ToArray() is { Length: > 0 } open)
+        {
+            await context.RollAsync(quorumGuard, open, RestartAsync, cancellationToken, areCutOff);
+        }
+
+        async Task RestartAsync(EtcdMember member, CancellationToken token)
+        {
+            context.Events.Progress(member, "Placing the CA and restarting etcd");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
+            EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, context.Topology, member, token);
+            IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
+            context.Events.Verbose($"{member}: trusts the expected CAs");
+            context.Events.Detail(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
+        }
+    }
+
+    /// <summary>Copies the CAs and the API servers' client certificate, and queries every member from each host.</summary>
+    public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
+    {
+        foreach (ControlPlaneHost host in state.ControlPlane)
+        {
+            await RequireOwnCaAsync(host, cancellationToken);
+            host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceAuthority: true)).Answers);
+        }
+    }
+
+    public Task KeepOldKeyAsync(CancellationToken cancellationToken)
+        => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
+
+    /// <summary>Gives the hosts the CA files of a pass, without a restart.</summary>
+    public Task PlaceCaAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
+    {
+        Enter(pass);
+        return ForEachAsync(_files.PlaceAsync, cancellationToken);
+    }
+
+    /// <summary>Reissues the certificates that the outgoing CA signed, and verifies every member.</summary>
+    public async Task ReissueAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
+        ILookup<string, string> old = OldLeaves(found);
+        var renewed = new List<EtcdCertificateRenewal>();
+        await _renewal.RenewAllAsync(
+            [.. found.Where(m => old.Contains(m.Member.Name)).Select(m => m with { Names = [.. old[m.Member.Name]] })],
+            renewed.Add, cancellationToken);
+        using RotationVerifier verification = Verifier(EtcdAuthorityPass.Leaves);
+        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
+        await ForEachAsync(
+            async (member, session, token) =>
+            {
+                EtcdStepResult[] steps =
+                [
+                    .. renewed.Where(r => r.Member == member).Select(r => new EtcdStepResult
+                    {
+                        Action = "Renew certificate", Target = r.Path, Change = r.Status, Reason = "signed by the old CA",
+                    }),
+                ];
+                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
+                done.Add(Row(EtcdAuthorityPass.Leaves, session, member, steps, seen));
+            },
+            cancellationToken);
+        Report(done);
+    }
+
+    /// <summary>Replaces an expired CA and all its certificates. They can be verified only after the members have restarted.</summary>
+    public async Task ReplaceAllAsync(CancellationToken cancellationToken)
+    {
+        await PlaceCaAsync(EtcdAuthorityPass.Drop, cancellationToken);
+        IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
+        await ForEachAsync((member, _, token) => _renewal.ReplaceAsync(found.First(m => m.Member == member), token), cancellationToken);
+    }
+
+    public async Task CompareDataAsync(CancellationToken cancellationToken) => await DataComparison.CheckOfOneVersionAsync(
+        context.Etcd, await quorumGuard.ObserveAsync([], cancellationToken), context.Events.Warning, cancellationToken);
+
+    public async Task FinishAsync(CancellationToken cancellationToken)
+    {
+        await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
+        await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
+
+        // Last, because the same command starts a new rotation once these files are gone.
+        await DeleteStagedFiles();
+    }
+
+    public Task DeleteStagedFiles()
+    {
+        _rotation.Forget();
+        return Task.CompletedTask;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _renewal.Dispose();
+        return _controlPlane.DisposeAsync();
+    }
+
+    private async Task<IReadOnlyList<ControlPlaneHost>> InspectControlPlaneAsync(CancellationToken cancellationToken)
+    {
+        List<ControlPlaneHost> hosts = [];
+        foreach (EtcdSshTarget target in context.Topology.ControlPlaneHosts())
+        {
+            hosts.Add(await _controlPlane.OpenAsync(target, cancellationToken));
+            await hosts[^1].Client.ObserveAsync(cancellationToken, mustBeOurs: true);
+            await hosts[^1].ApiServer.InspectAsync(cancellationToken);
+        }
+
+        if (hosts.Count == 0)
+        {
+            context.Events.Warning(ControlPlaneRules.NotListed);
+        }
+
+        return hosts;
+    }
+
+    private async Task<bool> IsLockedOutAsync(CancellationToken cancellationToken)
     {
         if (request.IsRollback || (await context.Etcd.CheckAsync(context.Topology, cancellationToken)).Any(row => row.HasQuorum == true))
         {
             return false;
         }
 
-        // By the hosts' clocks: were it this machine's that is wrong, all would be well.
-        var ended = new ConcurrentBag<bool>();
-        await ForEachAsync(async (_, session, token) => ended.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
-        return _isCaExpired = ended.Count == context.Topology.Members.Count && ended.All(has => has);
+        // By the hosts' clocks, because the workstation's clock may be the wrong one.
+        var expired = new ConcurrentBag<bool>();
+        await ForEachAsync(async (_, session, token) => expired.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
+        return expired.All(has => has);
     }
 
-    /// <summary>Who is connected to the members and neither one of them nor known, with the members' names.</summary>
-    public async Task<IReadOnlyList<string>> UnknownClientsAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>> UnknownClientsAsync(
+        IReadOnlyList<ControlPlaneHost> controlPlane, CancellationToken cancellationToken)
     {
         var seen = new ConcurrentBag<(string, IPAddress)>();
         var servers = new ConcurrentBag<string>();
@@ -117,17 +340,16 @@ internal sealed class CaRotator(
                 }
 
                 // One beside a member reaches it from the member's own address.
-                if (!request.KnownClients.Contains(own) && clients.All(c => c.Session.HostName != session.HostName)
-                    && answer.Of(apiServer))
+                if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
                 }
             },
             cancellationToken);
         HashSet<IPAddress> known = [.. request.KnownClients, .. ClientConnections.OwnAddresses()];
-        foreach (ClientRenewal client in clients)
+        foreach (ControlPlaneHost host in controlPlane)
         {
-            known.UnionWith(await client.Session.QueryAsync(ClientConnections.OwnQuery(context.Topology.ClientPort), cancellationToken));
+            known.UnionWith(await host.Session.QueryAsync(ClientConnections.OwnQuery(context.Topology.ClientPort), cancellationToken));
         }
 
         return
@@ -137,195 +359,9 @@ internal sealed class CaRotator(
         ];
     }
 
-    private (string Doing, Func<CancellationToken, Task> DoAsync)[] PhasesAfterEnd =>
-    [
-        ("Making a new CA", MakeAsync),
-        ("Placing the new CA and its certificates", ReplaceAsync),
-        ("Restarting all members together", token => TrustAsync(EtcdAuthorityPass.Drop, token)),
-        ("Waiting for the members", RequireHealthyAsync),
-        ("Bringing the new CA to the control plane", CopyToControlPlaneAsync),
-        ("Restarting the API servers", token => ApiServers.RestartAsync(_files.OfApiServer, token)),
-        ("Comparing the members' data", CompareDataAsync),
-        ("Deleting the old CA's key", ForgetAsync),
-    ];
-
-    private (string Doing, Func<CancellationToken, Task> DoAsync)[] PhasesOf(EtcdAuthorityPass pass) => pass switch
-    {
-        EtcdAuthorityPass.Trust =>
-        [
-            ("Making a new CA", MakeAsync),
-            ("Letting the members trust both CAs", token => TrustAsync(pass, token)),
-            ("Bringing both CAs to the control plane", CopyToControlPlaneAsync),
-        ],
-        EtcdAuthorityPass.Leaves =>
-        [
-            ("Looking for the key of the CA that is to sign", RequireKeyAsync),
-            ("Looking for clients that nobody named", token => RequireKnownClientsAsync(pass, token)),
-            ("Dialling every member as a client of each CA", RequireTrustAsync),
-            ("Bringing both CAs to the control plane", CopyBothCasToControlPlaneAsync),
-            ("Restarting the API servers", RestartApiServersAsync),
-            ("Keeping the old CA's key for the way back", KeepOldKeyAsync),
-            ("Signing with the new CA", SignAsync),
-            ("Renewing the members' certificates", RenewAsync),
-            ("Renewing the API servers' client", CopyToControlPlaneAsync),
-        ],
-        _ =>
-        [
-            ("Looking for clients that nobody named", token => RequireKnownClientsAsync(pass, token)),
-            ("Looking for certificates of the old CA", RequireNewLeavesAsync),
-            ("Renewing the API servers' client", CopyToControlPlaneAsync),
-            ("Letting the members trust the new CA alone", token => TrustAsync(pass, token)),
-            ("Bringing the new CA to the control plane", CopyToControlPlaneAsync),
-            ("Checking the API servers", RestartAfterExpiryAsync),
-            ("Comparing the members' data", CompareDataAsync),
-            ("Deleting the old CA's key", ForgetAsync),
-        ],
-    };
-
-    private Task RestartAfterExpiryAsync(CancellationToken cancellationToken)
-        => IsExpiredCaBeingDropped ? ApiServers.RestartAsync(_files.OfApiServer, cancellationToken) : Task.CompletedTask;
-
-    private async Task MakeAsync(CancellationToken cancellationToken)
-    {
-        if (_rotation.Begun is not null)
-        {
-            return;
-        }
-
-        if (!_isCaExpired)
-        {
-            await RequireHealthyAsync(cancellationToken);
-        }
-
-        if (!_folder.Files.Exists(_folder.CaCertificatePath))
-        {
-            await AdoptAsync(cancellationToken);
-        }
-
-        // Refuses members whose certificates could not be renewed later.
-        await (_isCaExpired ? ForEachAsync(RequireOwnCaAsync, cancellationToken) : ObserveAsync(cancellationToken));
-        if (_failures.Count > 0)
-        {
-            return;
-        }
-
-        if (!_isCaExpired && Save is not null)
-        {
-            await Save(cancellationToken);
-        }
-
-        EtcdTopology desired = context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm };
-        await Record(cancellationToken);
-        await _rotation.BeginAsync(desired, context.Clock.GetUtcNow(), cancellationToken);
-    }
-
-    // Nobody gets through to the members: what is new is proven once they are restarted.
-    private async Task ReplaceAsync(CancellationToken cancellationToken)
-    {
-        _rotation.Enter(EtcdAuthorityPass.Drop, context.Topology);
-        await ForEachAsync(_files.PlaceAsync, cancellationToken);
-        IReadOnlyList<MemberRenewal> found = _failures.Count == 0 ? await ObserveAsync(cancellationToken) : [];
-        if (_failures.Count == 0)
-        {
-            await ForEachAsync(
-                (member, _, token) => renewal.ReplaceAsync(found.First(m => m.Member == member), token), cancellationToken);
-        }
-    }
-
-    // A cluster that is mended and changed at once leaves nobody knowing what went wrong.
-    private async Task RequireHealthyAsync(CancellationToken cancellationToken)
-    {
-        // An election or a busy member is no reason to refuse.
-        ClusterView view = await context.StartPoll(HealthyTimeout).UntilAsync(
-            () => _quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
-        if (view.Quorum.Problems is { Count: > 0 } problems)
-        {
-            throw new EtcdClusterException(
-                EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems))
-            { Subject = context.Topology };
-        }
-    }
-
-    // Nobody needs the key of a CA that goes.
-    private async Task AdoptAsync(CancellationToken cancellationToken)
-    {
-        var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await ForEachAsync(
-            async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.OfMember, token),
-            cancellationToken);
-        string cas = string.Concat(context.Topology.Members.SelectMany(m => Pem.Certificates(trusted.GetValueOrDefault(m.Name, "")))
-            .Select(der => Pem.Write(Pem.Certificate, der)).Distinct());
-        if (_failures.Count == 0 && cas.Length > 0)
-        {
-            context.Events.Warning(
-                $"The staging folder {context.StagingPath} has no CA. The members' certificates go on working without it until they "
-                + "end; the CA's certificate was taken from the hosts, and its key is not needed for a new CA to take its place.");
-            _folder.Files.WriteText(_folder.CaCertificatePath, cas);
-        }
-    }
-
-    // Only an etcd that started with a file of CAs trusts them: who does already, by an earlier run, is not restarted.
-    private async Task TrustAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
-    {
-        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
-        if (_failures.Count > 0)
-        {
-            return;
-        }
-
-        _rotation.Enter(pass, context.Topology);
-        context.Etcd.ReloadCredentials();
-        using RotationVerifier verification = Verifier(pass);
-        var open = new ConcurrentBag<EtcdMember>();
-        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
-        await ForEachAsync(
-            async (member, session, token) =>
-            {
-                (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
-                (IReadOnlyList<EtcdAuthorityProbe> seen, string? wrong) = await verification.TryAsync(member, token);
-                bool hasRead = verification.CanProbeBothCas
-                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.OfMember), token);
-                if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
-                {
-                    done.Add(Row(pass, session, member, [.. changes.Select(c => c.ToResult())], seen));
-                }
-                else
-                {
-                    open.Add(member);
-                }
-            },
-            cancellationToken);
-        Report(done);
-        if (_failures.Count > 0 || open.IsEmpty)
-        {
-            return;
-        }
-
-        await _quorumGuard.RollAsync(
-            [.. context.Topology.Members.Where(open.Contains)],
-            async (member, token) =>
-            {
-                context.Events.Progress(member, "Placing the CA and restarting etcd");
-                HostSession session = await context.Hosts.OpenAsync(member, token);
-                EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
-                EtcdMemberRestart restart = await MemberRestart.RunAsync(_quorumGuard, session, context.Topology, member, token);
-                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
-                updated(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
-            },
-            _failures.Events.HostFailed,
-            (member, failed)
-                => _failures.Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
-            cancellationToken, areCutOff: _isCaExpired);
-    }
-
-    // A key leaves its host only by the operator's hand.
+    // The module never takes a key off a host. It only says where the key is.
     private async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
-        if (_rotation.Begun != EtcdAuthorityPass.Trust)
-        {
-            return;
-        }
-
         if (request.IsRollback && !_rotation.HasOldKey)
         {
             await ForEachAsync(
@@ -333,7 +369,7 @@ internal sealed class CaRotator(
                 {
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
-                        context.Events.Warning($"{session.HostName} has the old CA's key, which the way back needs, as {_oldKey.Path}.");
+                        context.Events.Warning($"{session.HostName} has the old CA's key, which the rollback needs, as {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);
@@ -342,126 +378,20 @@ internal sealed class CaRotator(
         _rotation.RequireKey(context.Topology);
     }
 
-    // Once the second pass is begun, the key that a host has may be the new one.
-    private Task KeepOldKeyAsync(CancellationToken cancellationToken) => _rotation is { Begun: EtcdAuthorityPass.Trust, HasOldKey: false }
-        ? ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken)
-        : Task.CompletedTask;
-
-    // Who was left out of the first pass gets both now and must be restarted for them.
-    private Task CopyBothCasToControlPlaneAsync(CancellationToken cancellationToken)
-        => _rotation.Begun == EtcdAuthorityPass.Trust ? CopyToControlPlaneAsync(cancellationToken) : Task.CompletedTask;
-
-    // Whoever runs with the CA that signs now has seen the first pass through.
-    private async Task RequireTrustAsync(CancellationToken cancellationToken)
+    private void Enter(EtcdAuthorityPass pass)
     {
-        if (_rotation.Begun == EtcdAuthorityPass.Trust)
-        {
-            using RotationVerifier verification = Verifier(EtcdAuthorityPass.Trust);
-            await ForEachAsync((member, _, token) => verification.RequireAsync(member, TimeSpan.Zero, token), cancellationToken);
-        }
-    }
-
-    private Task RestartApiServersAsync(CancellationToken cancellationToken)
-        => IsApiServerRestartPending ? ApiServers.RestartAsync(_files.OfApiServer, cancellationToken) : Task.CompletedTask;
-
-    // The API server's client certificate comes with the CA; every member is asked from there.
-    private async Task CopyToControlPlaneAsync(CancellationToken cancellationToken)
-    {
-        foreach (ClientRenewal client in clients)
-        {
-            string host = client.Session.HostName;
-            if (!await _files.AreOwnAsync(client.Session, _files.OfApiServer, cancellationToken))
-            {
-                throw new EtcdHostException(EtcdError.ClientAuthorityDiffers, host, _files.OfApiServer) { Subject = host };
-            }
-
-            // A member's host has the client certificate that was made for it; elsewhere the first one's is as good.
-            EtcdMember member = context.Topology.Members.FirstOrDefault(m => context.Hosts.NameOf(m) == host)
-                ?? context.Topology.Members[0];
-            (_, IReadOnlyList<EtcdEndpointHealth> answers) =
-                await client.RenewAsync(member, cancellationToken, replaceAuthority: true);
-            client.RequireServed(answers);
-        }
-    }
-
-    // A host that has the CA's key gets the new one. For etcd the order of the CAs means nothing.
-    private async Task SignAsync(CancellationToken cancellationToken)
-    {
-        _rotation.Enter(EtcdAuthorityPass.Leaves, context.Topology);
+        _rotation.Enter(pass, context.Topology);
         context.Etcd.ReloadCredentials();
-        await ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
-    private async Task RenewAsync(CancellationToken cancellationToken)
+    private Task<IReadOnlyList<MemberRenewal>> ObserveCertificatesAsync(CancellationToken cancellationToken)
+        => _renewal.ObserveAsync(context.Topology.Members, KubeadmCertificates.LeafNames, null, cancellationToken, mustSign: false);
+
+    private async Task RequireOwnCaAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        IReadOnlyList<MemberRenewal> found = await ObserveAsync(cancellationToken);
-        if (_failures.Count > 0)
+        if (!await _files.AreOwnAsync(host.Session, _files.OfApiServer, cancellationToken))
         {
-            return;
-        }
-
-        ILookup<string, string> old = OldLeaves(found);
-        var renewed = new List<EtcdCertificateRenewal>();
-        await renewal.RenewAllAsync(
-            [.. found.Where(m => old.Contains(m.Member.Name)).Select(m => m with { Names = [.. old[m.Member.Name]] })],
-            renewed.Add, _failures.Events, cancellationToken);
-        using RotationVerifier verification = Verifier(EtcdAuthorityPass.Leaves);
-        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
-        await ForEachAsync(
-            async (member, session, token) =>
-            {
-                if (_failures.Has(member))
-                {
-                    return;
-                }
-
-                EtcdStepResult[] steps =
-                [
-                    .. renewed.Where(r => r.Member == member).Select(r => new EtcdStepResult
-                    {
-                        Action = "Renew certificate", Target = r.Path, Change = r.Status, Reason = "signed by the old CA",
-                    }),
-                ];
-                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
-                done.Add(Row(EtcdAuthorityPass.Leaves, session, member, steps, seen));
-            },
-            cancellationToken);
-        Report(done);
-    }
-
-    // In the second pass whoever trusts the old CA alone turns away from the members, in the third they from whoever has its certificate.
-    // On the way back all have what they need until the new CA is dropped, unless the old one was before.
-    private async Task RequireKnownClientsAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
-    {
-        bool mayCutOff = !request.IsRollback || pass == EtcdAuthorityPass.Drop || _rotation.WasOldDropped;
-        if (mayCutOff && await UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
-        {
-            throw new EtcdClusterException(EtcdError.ClientsUnknown, context.Topology, string.Join(", ", unknown));
-        }
-    }
-
-    private async Task RequireNewLeavesAsync(CancellationToken cancellationToken)
-    {
-        IReadOnlyList<MemberRenewal> found = await ObserveAsync(cancellationToken);
-        if (OldLeaves(found).FirstOrDefault() is { } old)
-        {
-            string why = $"{string.Join(", ", old)}: not signed by the CA that stays, or not served";
-            throw new EtcdClusterException(EtcdError.AuthorityNotProven, old.Key, why);
-        }
-    }
-
-    private Task<IReadOnlyList<MemberRenewal>> ObserveAsync(CancellationToken cancellationToken) => renewal.ObserveAsync(
-        context.Topology.Members, KubeadmCertificates.LeafNames, null, _failures.Events, cancellationToken, mustSign: false);
-
-    private async Task CompareDataAsync(CancellationToken cancellationToken) => await DataComparison.CheckOfOneVersionAsync(
-        context.Etcd, await _quorumGuard.ObserveAsync([], cancellationToken), context.Events.Warning, cancellationToken);
-
-    private async Task ForgetAsync(CancellationToken cancellationToken)
-    {
-        await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
-        if (_failures.Count == 0)
-        {
-            _rotation.Forget();
+            throw new EtcdHostException(EtcdError.ClientAuthorityDiffers, host.Name, _files.OfApiServer);
         }
     }
 
@@ -486,7 +416,7 @@ internal sealed class CaRotator(
 
     // In the topology's order.
     private void Report(IReadOnlyCollection<EtcdAuthorityUpdate> done)
-        => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(updated);
+        => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 
     private EtcdAuthorityUpdate Row(
         EtcdAuthorityPass pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
@@ -504,7 +434,5 @@ internal sealed class CaRotator(
         };
 
     private Task ForEachAsync(Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)
-        => context.With(_failures.Events).ForEachHostAsync(
-            context.Topology.Members,
-            async (member, token) => await work(member, await context.Hosts.OpenAsync(member, token), token), cancellationToken);
+        => context.OnHostsAsync(context.Topology.Members, work, cancellationToken);
 }

@@ -6,14 +6,14 @@ namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>The API servers during a CA rotation. An API server reads the etcd CA file only when it starts.</summary>
 /// <param name="hosts">The control plane hosts, inspected.</param>
-internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, TimeSpan timeout, RunEvents events, TimeProvider clock)
+internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, ClusterContext context)
 {
     private ApiServerHost[] Restartable => [.. hosts.Where(host => host.RestartObstacle is null)];
 
-    private ApiServerRollout Rollout => new([.. hosts.Where(host => host.Exists)], timeout, clock);
+    private ApiServerRollout Rollout => new([.. hosts.Where(host => host.Exists)], context.Settings.HealthTimeout, context.Clock);
 
-    /// <summary>The end of the confirmation of a run that restarts the API servers.</summary>
-    public string Effect => Rollout.EffectOf(Restartable);
+    /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
+    public string OutageNotice => Rollout.OutageNotice;
 
     /// <summary>Warns about API servers at which the rotation would stop, before it changes anything.</summary>
     /// <param name="isEtcdHealthy">False if no API server can be expected to be ready.</param>
@@ -23,16 +23,18 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
         {
             if (host is { RestartObstacle: { } obstacle, Found.Processes.Count: > 0 })
             {
-                events.Warning($"{host.HostName}: the API server cannot be restarted automatically, because {obstacle}. "
+                context.Events.Warning($"{host.HostName}: the API server cannot be restarted automatically, because {obstacle}. "
                     + $"The rotation will stop when you need to restart it{Rollout.OutageNotice}.");
             }
             else if (host.RestartObstacle is { } reason)
             {
-                events.Warning($"{host.HostName}: the API server is not running, and the rotation cannot start it, because {reason}.");
+                context.Events.Warning(
+                    $"{host.HostName}: the API server is not running, and the rotation cannot start it, because {reason}.");
             }
             else if (isEtcdHealthy && await host.IsReadyAsync(cancellationToken) == false)
             {
-                events.Warning($"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
+                context.Events.Warning(
+                    $"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
                     + "will stop before the new CA signs certificates. Repair the API server first.");
             }
         }
@@ -67,7 +69,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Tim
 
     private Task<EtcdStepResult[]> RestartAsync(ApiServerHost host, CancellationToken cancellationToken)
     {
-        events.Progress(null, $"Restarting the API server on {host.HostName}");
+        context.Events.Progress(null, $"Restarting the API server on {host.HostName}");
         return host.RestartAsync(cancellationToken);
     }
 }

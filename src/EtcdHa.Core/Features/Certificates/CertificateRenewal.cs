@@ -19,9 +19,7 @@ namespace EtcdHa.Core.Features.Certificates;
 /// certificates are made in the staging folder, come to the host together, and are proven there by what the member serves. Disposing it
 /// takes the keys out of a staging folder that had none.
 /// </summary>
-/// <param name="served">Reads what members serve.</param>
-/// <param name="probe">Asks members as a client.</param>
-internal sealed class CertificateRenewal(ClusterContext context, ServedCertificates served, HealthProbe probe) : IDisposable
+internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
     // How long a member may still serve its old certificate, or refuse a new peer certificate, before that is an error.
     private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
@@ -38,16 +36,19 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
     /// <summary>True if the topology was edited for this renewal. The staging folder and the hosts then get it, too.</summary>
     public bool IsTopologyNew { get; init; }
 
+    private ServedCertificates Served => field ??= new(context.Ssh.Connector, directFirst: !context.Topology.ThroughSsh);
+
+    private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
+
     /// <summary>Looks at members and their hosts, and refuses what could not end well. Touches nothing.</summary>
     /// <param name="names">kubeadm's base names of the certificates in question.</param>
     /// <param name="within">Renews only those that end within this time, or are not right; null: all.</param>
-    /// <param name="events">Told of each host that cannot be reached or is refused.</param>
     /// <param name="mustSign">False: it does not matter yet whether the CA's key is here.</param>
-    /// <returns>One a member; fewer when a host failed: then none should be touched.</returns>
+    /// <exception cref="HostsFailedException">A host cannot be reached or is refused.</exception>
     /// <exception cref="EtcdCertificateException">The CA has expired, cannot be one, or its key is missing.</exception>
     public async Task<IReadOnlyList<MemberRenewal>> ObserveAsync(
-        IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, RunEvents events,
-        CancellationToken cancellationToken, bool mustSign = true)
+        IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
+        bool mustSign = true)
     {
         StagedCa.Pair authority = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
         if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
@@ -57,22 +58,21 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
-        await context.With(events).ForEachHostAsync(members, async (member, token) =>
+        await context.OnHostsAsync(members, async (member, _, token) =>
         {
-            events.Progress(member, "Looking");
+            context.Events.Progress(member, "Looking");
             found[member.Name] = await ObserveAsync(member, authority, names, within, token);
         }, cancellationToken);
-        return [.. members.Where(m => found.ContainsKey(m.Name)).Select(m => found[m.Name])];
+        return [.. members.Select(m => found[m.Name])];
     }
 
     /// <summary>Renews members one after the other. After one that fails no other is touched.</summary>
     /// <param name="renewed">Told of each certificate that was proven.</param>
-    /// <param name="events">Told of the member that failed, and of each that was not touched because of it.</param>
-    /// <returns>True when none failed.</returns>
-    public async Task<bool> RenewAllAsync(
-        IReadOnlyList<MemberRenewal> renewals, Action<EtcdCertificateRenewal> renewed, RunEvents events,
-        CancellationToken cancellationToken)
+    /// <exception cref="HostsFailedException">A member failed. It was reported, and so were those after it.</exception>
+    public async Task RenewAllAsync(
+        IReadOnlyList<MemberRenewal> renewals, Action<EtcdCertificateRenewal> renewed, CancellationToken cancellationToken)
     {
+        RunEvents events = context.Events;
         for (int i = 0; i < renewals.Count; i++)
         {
             EtcdMember member = renewals[i].Member;
@@ -83,11 +83,9 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
                     events.HostFailed(other, new EtcdClusterException(EtcdError.MemberNotDisturbed, other, member.Name));
                 }
 
-                return false;
+                throw new HostsFailedException();
             }
         }
-
-        return true;
 
         async Task RenewOneAsync(MemberRenewal renewal, CancellationToken token)
         {
@@ -120,7 +118,7 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
         Dictionary<string, CertificateDocument> made = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
         using EtcdClientCredentials client = ClientOf(renewal);
         var access = new EtcdAccess(client, AnswerTimeout);
-        IReadOnlyList<EtcdEndpointHealth> before = await probe.CheckAllAsync(context.Topology, access, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> before = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
 
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         if (renewal.Names.Contains(KubeadmCertificates.PeerName))
@@ -367,7 +365,7 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
         while (true)
         {
             IReadOnlyList<ShownCertificate> shown = await ShownAsync(member, cancellationToken);
-            IReadOnlyList<EtcdEndpointHealth> rows = await probe.CheckAllAsync(context.Topology, access, cancellationToken);
+            IReadOnlyList<EtcdEndpointHealth> rows = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
             var serials = shown.Where(s => s.Pem is not null)
                 .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
             ShownCertificate? other = shown.FirstOrDefault(
@@ -403,7 +401,7 @@ internal sealed class CertificateRenewal(ClusterContext context, ServedCertifica
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTime);
-        return await served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
+        return await Served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
     }
 
     private EtcdCertificateRenewal Row(

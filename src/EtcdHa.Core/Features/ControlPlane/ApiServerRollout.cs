@@ -24,10 +24,6 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
-    /// <summary>The end of the confirmation of a run that restarts these API servers; empty if there are none.</summary>
-    public string EffectOf(IReadOnlyList<IApiServer> restarted) => restarted.Count == 0 ? ""
-        : $"; restart the API server on {string.Join(", then ", restarted.Select(server => server.HostName))}{OutageNotice}";
-
     /// <summary>Restarts every API server, also the last ready one, beginning with those that are not ready. If a ready API server does
     /// not come back, the others are left running. An API server that was not ready before does not hold the others up.</summary>
     /// <param name="restart">Throws unless the API server is ready afterwards.</param>

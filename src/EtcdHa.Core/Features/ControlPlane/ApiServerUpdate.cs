@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <param name="client">Brings the API server's client; its host is the one that is changed.</param>
 /// <param name="server">The API server on that host.</param>
 internal sealed class ApiServerUpdate(
-    EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer, IAsyncDisposable
+    EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer
 {
     private string _desired = "";
 
@@ -21,9 +21,11 @@ internal sealed class ApiServerUpdate(
     public string HostName => server.HostName;
 
     /// <summary>True restarts the API server even if its manifest names the members already.</summary>
-    public bool AlwaysRestarts { get; set; }
+    public bool AlwaysRestarts { get; init; }
 
     public bool Restarts => IsDue || AlwaysRestarts;
+
+    private bool IsPlainRestart => Restarts && !IsDue;
 
     private HostApiServer Found => server.Found;
 
@@ -53,7 +55,7 @@ internal sealed class ApiServerUpdate(
         _desired = rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok) ? Found.Text
             : (Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null)
                 ?? throw Refused(EtcdError.ApiServerManifestForeign, HostApiServer.Path, string.Join(',', endpoints));
-        if (Restarts && !IsDue)
+        if (IsPlainRestart)
         {
             server.RequireRestartable();
         }
@@ -61,25 +63,29 @@ internal sealed class ApiServerUpdate(
 
     public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
 
+    /// <summary>Queries every member from the host, as the API server's client. Changes nothing.</summary>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>.</exception>
+    public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        StagedClient staged = client.ClientOf(member);
+        IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
+
+        // A plain restart must be possible after a restore that left a lost member to be repaired.
+        return Unserved(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
+            ? throw Refused(EtcdError.ApiServerNotServed, unserved)
+            : staged;
+    }
+
     /// <summary>Brings what differs, and sees the API server live with it.</summary>
     /// <param name="member">Whose client certificate is taken.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>: a member would not serve it; nothing was touched.
     /// <c>ApiServerManifestChanged</c>, <c>ApiServerNotBack</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        StagedClient staged = client.ClientOf(member);
-        IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
-
-        // A plain restart must be possible after a restore that left a lost member to be repaired.
-        bool isPlainRestart = Restarts && !IsDue;
-        if (Unserved(answers) is { Length: > 0 } unserved && !(isPlainRestart && answers.Any(a => a.Healthy)))
-        {
-            throw Refused(EtcdError.ApiServerNotServed, unserved);
-        }
-
+        StagedClient staged = await RequireServedAsync(member, cancellationToken);
         IReadOnlyList<EtcdStepResult> files = await client.PlaceAsync(staged, cancellationToken);
         EtcdStepResult[] manifest = IsDue ? await server.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken)
-            : isPlainRestart ? await server.RestartAsync(cancellationToken)
+            : IsPlainRestart ? await server.RestartAsync(cancellationToken)
             : [];
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)
         {
@@ -87,7 +93,7 @@ internal sealed class ApiServerUpdate(
         }
 
         IReadOnlyList<string> endpoints = ApiServerManifest.Read(_desired)!.Servers;
-        if (!isPlainRestart && await server.WaitAsync(endpoints, IsDue ? Found.Processes : [], cancellationToken) is { } why)
+        if (!IsPlainRestart && await server.WaitAsync(endpoints, IsDue ? Found.Processes : [], cancellationToken) is { } why)
         {
             await PutBackAsync(why, cancellationToken);
         }
@@ -122,8 +128,6 @@ internal sealed class ApiServerUpdate(
         (ApiServerManifest.CertFileFlag, ExternalConfigWriter.DefaultCertFile),
         (ApiServerManifest.KeyFileFlag, ExternalConfigWriter.DefaultKeyFile),
     ];
-
-    public ValueTask DisposeAsync() => client.DisposeAsync();
 
     private async Task PutBackAsync(string why, CancellationToken cancellationToken)
     {

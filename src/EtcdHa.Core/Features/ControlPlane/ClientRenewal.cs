@@ -15,7 +15,6 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <param name="fromThere">Asks members from that host.</param>
 internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
-    : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
@@ -114,8 +113,6 @@ internal sealed class ClientRenewal(
             throw new EtcdClusterException(EtcdError.ClientNotServed, session.HostName, why) { Subject = session.HostName };
         }
     }
-
-    public ValueTask DisposeAsync() => session.DisposeAsync();
 
     private bool IsStaged(EtcdMember member)
         => _folder.Files.Exists(_folder.KeyPath(member, KubeadmCertificates.ApiServerClientName));

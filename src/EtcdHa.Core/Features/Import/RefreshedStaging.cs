@@ -15,13 +15,13 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
     public void Write(DateTimeOffset now)
     {
+        using StagingLock held = StagingLock.Take(folder.Path);
         IReadOnlyList<EtcdMember> before = StagedTopology.Find(folder.Path)?.Members ?? [];
         foreach (EtcdMember gone in before.ExceptBy(topology.Members.Select(m => m.Name), m => m.Name))
         {
             folder.RemoveMember(gone);
         }
 
-        using StagingLock held = StagingLock.Take(folder.Path);
         bool wasRenewed = topology.Members.Any(IsReplaced);
         StagedTopology.Write(topology, folder.Path);
         WriteCa();

@@ -15,9 +15,6 @@ internal sealed class ClusterInstaller(ClusterContext context)
 {
     private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>What else is to be done once all is checked, before anything is touched.</summary>
-    public Func<CancellationToken, Task> Ready { get; init; } = _ => Task.CompletedTask;
-
     /// <summary>For a member that joins: the time that it has to get the others' data. A learner of etcd 3.4 answers nobody before
     /// that.</summary>
     public TimeSpan? CatchUpTimeout { get; init; }
@@ -79,7 +76,6 @@ internal sealed class ClusterInstaller(ClusterContext context)
                 return null;
             }
 
-            await Ready(cancellationToken);
             run = await new PlanRunner(context) { Keys = keys, AwaitsHealth = true }.RunAsync(plan, cancellationToken);
             if (run.Outcome == EtcdRunOutcome.Failed)
             {

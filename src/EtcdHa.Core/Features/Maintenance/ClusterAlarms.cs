@@ -29,45 +29,28 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         ];
     }
 
-    /// <summary>Clears alarms, CORRUPT first: with it etcd does not compact.</summary>
-    /// <param name="alarms">All that are raised: one that stays stops the writes as well as several.</param>
-    /// <param name="makeRoom">Makes room for NOSPACE; null: there is to be some.</param>
+    /// <summary>Disarms all raised alarms of one kind, once their cause is verified to be gone. The caller holds the locks.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdStillFull</c>,
     /// <c>EtcdSizeUnknown</c>: it was not cleared. <c>EtcdAlarmNotCleared</c>, <c>EtcdNotWritable</c>.</exception>
-    public async Task ClearAsync(
-        IReadOnlyList<EtcdAlarm> alarms, Func<CancellationToken, Task>? makeRoom, CancellationToken cancellationToken)
+    public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)
     {
-        await quorumGuard.LockAsync(context.Topology.Members, cancellationToken);
-        foreach (IGrouping<EtcdAlarmKind, EtcdAlarm> same in alarms.GroupBy(a => a.Alarm).OrderByDescending(g => g.Key))
+        ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);
+        await RequireOverAsync(alarms[0].Alarm, view, cancellationToken);
+        foreach (EtcdAlarm alarm in alarms)
         {
-            if (same.Key == EtcdAlarmKind.NoSpace && makeRoom is not null)
-            {
-                await makeRoom(cancellationToken);
-            }
-
-            ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);
-            await RequireOverAsync(same.Key, view, cancellationToken);
-            foreach (EtcdAlarm alarm in same)
-            {
-                await context.Etcd.CallAsync(
-                    context.Topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
-            }
-
-            await RequireGoneAsync(same.Key, view, cancellationToken);
+            await context.Etcd.CallAsync(
+                context.Topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
         }
+
+        await RequireGoneAsync(alarms[0].Alarm, view, cancellationToken);
     }
 
-    /// <summary>Makes room in full databases: forgets old revisions, and gives the space back, one member after the other.</summary>
     /// <param name="keep">How many of the newest revisions stay, for clients that still read or watch from there.</param>
-    /// <param name="ended">Told of each database that is done.</param>
-    public async Task MakeRoomAsync(
-        long keep, Defragmentation defragmentation, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
+    public async Task CompactAsync(long keep, CancellationToken cancellationToken)
     {
-        context.Events.Progress(null, "Compacting");
         EtcdMember endpoint = EndpointOf(await quorumGuard.ObserveAsync([], cancellationToken));
         long oldest = await context.Etcd.CallAsync(context.Topology, endpoint, EtcdMaintenance.Compact(keep), cancellationToken);
         context.Events.Verbose($"{endpoint}: compacted up to revision {oldest}");
-        await defragmentation.RunAsync(context.Topology.Members, ended, cancellationToken);
     }
 
     private async Task RequireOverAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)

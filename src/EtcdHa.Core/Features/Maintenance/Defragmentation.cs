@@ -41,11 +41,21 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         };
     }
 
-    /// <param name="ended">Told of each that is done. A member that fails ends it: no other is touched.</param>
-    public Task RunAsync(IReadOnlyList<EtcdMember> members, Action<EtcdDefragmentation> ended, CancellationToken cancellationToken)
+    /// <summary>The phase that defragments these members.</summary>
+    public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
+    {
+        Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumStep.Defragment, members, token)],
+        Pending = Change.On(
+            members, policy.IsOffline ? "stop etcd, defragment its database, and start it" : "defragment; it answers no request meanwhile"),
+        Apply = token => RunAsync(members, token),
+    };
+
+    /// <summary>Reports each member that is done. After a member fails, no other is changed.</summary>
+    public Task RunAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         bool isFirst = true;
-        return quorumGuard.RollAsync(
+        return context.RollAsync(
+            quorumGuard,
             members,
             async (member, token) =>
             {
@@ -56,11 +66,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
                 }
 
                 isFirst = false;
-                ended(await RunAsync(member, token));
+                context.Events.Detail(await RunAsync(member, token) with { StagingPath = context.StagingPath });
             },
-            context.Events.HostFailed,
-            (member, failed)
-                => context.Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
             cancellationToken,
             step: EtcdQuorumStep.Defragment);
     }

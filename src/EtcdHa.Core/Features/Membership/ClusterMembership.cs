@@ -3,11 +3,9 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Features.Preflight;
@@ -20,155 +18,143 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>Changes who the members of a running cluster are, one at a time. A member joins as a learner, which takes nothing from the
-/// quorum, and votes once it has caught up. One that leaves is taken off its host in the same run: the kubelet would restart it for
-/// ever.</summary>
-/// <param name="request">The topology as it is to be, or for a removal as it is; its one member is the one that changes.</param>
-internal sealed class ClusterMembership(ClusterContext context, PlanRequest request)
+/// <summary>The checks and actions on one member that joins, leaves or changes. The caller holds the locks.</summary>
+/// <param name="context">Has the topology as it is to be, or for a removal as it is.</param>
+internal sealed class ClusterMembership(ClusterContext context, EtcdMember member, EtcdPlanSettings install)
 {
-    private readonly QuorumGuard _quorumGuard = context.With(request.Topology).NewQuorumGuard();
+    private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
+    private readonly PlanRequest _request = new(context.Topology, [member], context.StagingPath, install);
 
-    private bool _isRecorded;
+    public EtcdTopology Topology => context.Topology;
 
-    /// <summary>The command that finishes this change if it is interrupted. It is recorded on the hosts before the first change.</summary>
-    public required string FinishCommand { get; init; }
+    public EtcdMember Member => member;
 
-    /// <summary>The ID of the member that changed; empty before.</summary>
-    public string MemberId { get; private set; } = "";
+    /// <summary>The ID that <see cref="RemoveGracefullyAsync"/> has removed; empty before.</summary>
+    public string RemovedId { get; private set; } = "";
 
-    private EtcdTopology Topology => request.Topology;
-    private EtcdMember Member => request.Members[0];
+    private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
 
-    /// <summary>Whether the member can be started on its host, as by <c>Test-EtcdHost</c>; what keeps it from that is told.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdUpgradeSkips</c>, <c>EtcdDowngraded</c>: its etcd may not join the others'.</exception>
-    public async Task<bool> PassesPreflightAsync(CancellationToken cancellationToken)
-    {
-        await RequireSafeJoinAsync(cancellationToken);
-        return await new ClusterInstaller(context).PassPreflightAsync(
-            request with { Settings = request.Settings with { StaleData = EtcdStaleData.MoveAside } }, cancellationToken);
-    }
+    /// <summary>Locks the hosts of this topology, which may have a host that the command's topology has not.</summary>
+    public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
-    /// <summary>Whether the member's host has data of this very cluster.</summary>
-    public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)
-        => (await _quorumGuard.ObserveHostAsync(
-            Member, cancellationToken)).Data.Owner is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
+    /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
+    public Task RequireNotForeignAsync(CancellationToken cancellationToken)
+        => context.Guard?.CheckNewHostAsync(Member, cancellationToken) ?? Task.CompletedTask;
 
-    /// <summary>Prepares the member's host, adds it, starts it, and lets it vote. What an earlier run did is not done again.</summary>
-    /// <param name="catchUp">Time the new member has to get the cluster's data.</param>
-    /// <returns>The cluster with the member; null when its host failed, which was told: the cluster goes on as before.</returns>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotCaughtUp</c>: it is a learner still, which takes nothing from the
-    /// cluster.</exception>
-    public async Task<ClusterView?> JoinAsync(TimeSpan catchUp, CancellationToken cancellationToken)
-    {
-        await RequireSafeJoinAsync(cancellationToken);
-        if (!await InstallAsync(AddLearnerAsync, catchUp, checkHost: true, cancellationToken))
-        {
-            await UndoAsync(cancellationToken);
-            return null;
-        }
+    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>EtcdUpgradeSkips</c> or <c>EtcdDowngraded</c> if the member's
+    /// etcd cannot join the others.</exception>
+    public Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        _quorumGuard.RequireAsync(
+            Topology.Members,
+            (name, topology, other, host) => NextStartRule.ForceNewCluster(name, topology, other, host)
+                ?? (other.Name == Member.Name ? NextStartRule.WithNewManifest(name, topology, other, host) : null),
+            cancellationToken),
+        RequireVersionAsync(cancellationToken));
 
-        await LockAsync(cancellationToken);
-        MemberId = (await AwaitDataAsync(catchUp, cancellationToken)).Id!;
-        await _quorumGuard.ChangeMembersAsync(
-            new LearnerPromoted(MemberId), new Disruption(EtcdQuorumStep.Promote, Member), cancellationToken);
-        return await ObserveUntilAsync(Serves, cancellationToken);
+    /// <summary>Plans the install of a host as it is now. What would make the install fail is reported.</summary>
+    public Task RequireInstallableAsync(CancellationToken cancellationToken)
+        => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
-        async Task AddLearnerAsync(CancellationToken token)
-        {
-            await LockAsync(token);
-            context.Events.Progress(Member, "Adding it as a learner");
-            var added = new LearnerAdded(Member.PeerUrl(Topology));
-            await _quorumGuard.ChangeMembersAsync(added, new Disruption(EtcdQuorumStep.Add, []), token);
-        }
-    }
+    /// <summary>For a host whose data will be moved aside first, so that its install cannot be planned yet.</summary>
+    public Task RequireSameCaAsync(CancellationToken cancellationToken)
+        => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
 
-    /// <summary>Has the member's peers reach it at its new address, and restarts it there. Its certificates name that address
-    /// before.</summary>
-    /// <param name="id">Its ID in the cluster's list.</param>
-    /// <param name="before">The topology with the member where it is, and the new address among its certificates' names.</param>
-    /// <param name="certificates">Renews certificates by that topology.</param>
-    /// <returns>The cluster then; null when a host failed, which was told.</returns>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
-    /// <exception cref="EtcdHostException"><c>MemberIdentityChanges</c>, <c>EtcdMemberStopped</c>: nothing was touched.</exception>
-    /// <exception cref="EtcdCertificateException">The CA's key is not in the staging folder.</exception>
-    public async Task<ClusterView?> MoveAsync(
-        string id, EtcdTopology before, CertificateRenewal certificates, CancellationToken cancellationToken)
+    /// <param name="isCleared">True if the host's data is moved aside before the install.</param>
+    public Phase Preflight(bool isCleared) => InstallPhase.Preflight(
+        context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
+
+    /// <summary>Checks the new address of a member that moves. A peer that cannot reach it is reported.</summary>
+    /// <param name="id">The member's ID in etcd's list.</param>
+    /// <exception cref="EtcdHostException"><c>MemberIdentityChanges</c>, <c>EtcdMemberStopped</c>.</exception>
+    public async Task RequireMovableAsync(string id, CancellationToken cancellationToken)
     {
         await RequireSameHostAsync(id, cancellationToken);
-        await LockAsync(cancellationToken);
-        var failures = new HostFailures(context.Events);
-        await RequireReachableAsync(failures.Events, cancellationToken);
-        EtcdMember old = before.Members.First(m => m.Name == Member.Name);
-        string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
-        IReadOnlyList<MemberRenewal> found = failures.Count > 0 ? []
-            : await certificates.ObserveAsync([old], names, TimeSpan.Zero, failures.Events, cancellationToken);
-        MemberRenewal[] due = [.. found.Where(r => r.Names.Count > 0)];
-        if (due.Any(r => r.Source == RenewalSource.Requests))
-        {
-            string key = new StagingFolder(request.StagingPath).CaKeyPath;
-            throw new EtcdCertificateException(EtcdError.CertificateAuthorityKeyMissing, key, Member.Name, string.Join(", ", names));
-        }
-
-        if (failures.Count > 0 || !await certificates.RenewAllAsync(due, _ => { }, failures.Events, cancellationToken))
-        {
-            return null;
-        }
-
-        // It answers at the old address until it restarts.
-        context.Events.Progress(Member, "Telling its peers");
-        QuorumGuard quorumGuard = context.With(before).NewQuorumGuard();
-        var restart = new Disruption(EtcdQuorumStep.Restart, old);
-        await quorumGuard.ChangeMembersAsync(new MemberMoved(id, Member.PeerUrl(Topology)), restart, cancellationToken);
-        return await RestartAsync(id, cancellationToken);
+        await RequireReachableAsync(cancellationToken);
     }
 
-    /// <summary>Brings the member's host to what the topology says of it, its name or address: one restart, with the data it has.</summary>
-    /// <param name="id">Its ID in the cluster's list.</param>
-    /// <returns>The cluster then; null when its host failed, which was told.</returns>
+    public Task RequireSafeRemovalAsync(CancellationToken cancellationToken)
+        => _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
+
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>.</exception>
-    public async Task<ClusterView?> RestartAsync(string id, CancellationToken cancellationToken)
+    public Task RequireQuorumWithoutAsync(CancellationToken cancellationToken)
+        => _quorumGuard.RequirePossibleAsync(Removal, cancellationToken);
+
+    /// <summary>Waits until the member is healthy.</summary>
+    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    public async Task<ClusterView> RequireHealthyAsync(CancellationToken cancellationToken)
     {
-        MemberId = id;
-        return await InstallAsync(LockAsync, catchUp: null, checkHost: false, cancellationToken)
-            ? await ObserveUntilAsync(Serves, cancellationToken) : null;
+        ClusterView view = await ObserveUntilAsync(Serves, cancellationToken);
+        string why = view.Find(Member)?.Reason ?? "the cluster does not list it";
+        return Serves(view) ? view
+            : throw new EtcdTimeoutException(EtcdError.EtcdNotBack, Member, context.Settings.HealthTimeout.TotalSeconds, why);
     }
 
-    /// <summary>Tells where members do not have the same data: that may be older than the change.</summary>
-    public async Task CompareAsync(ClusterView view, CancellationToken cancellationToken)
+    /// <summary>Whether the member's host has data of this cluster.</summary>
+    public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)
+        => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner
+            is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
+
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
+    public Task AddLearnerAsync(CancellationToken cancellationToken)
+        => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
+
+    /// <summary>Makes the member's host match the topology, and waits until etcd is healthy. A failure is reported.</summary>
+    /// <param name="catchUp">As <see cref="ClusterInstaller.CatchUpTimeout"/>.</param>
+    public Task InstallAsync(TimeSpan? catchUp, CancellationToken cancellationToken)
+        => InstallPhase.RunAsync(new(context) { CatchUpTimeout = catchUp }, context, _request, cancellationToken);
+
+    /// <param name="catchUp">The time that the learner has to get the cluster's data.</param>
+    /// <exception cref="EtcdTimeoutException"><c>EtcdNotCaughtUp</c>: it is still a learner, which does not affect the quorum.</exception>
+    public async Task PromoteAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
-        context.Events.Progress(Member, "Comparing the data");
-        try
+        string id = (await AwaitDataAsync(catchUp, cancellationToken)).Id!;
+        await _quorumGuard.ChangeMembersAsync(new LearnerPromoted(id), new(EtcdQuorumStep.Promote, Member), cancellationToken);
+        await ObserveUntilAsync(Serves, cancellationToken);
+    }
+
+    /// <summary>Removes a learner that never started, because no other member could join while it is listed.</summary>
+    public async Task RemoveUnstartedLearnerAsync(CancellationToken cancellationToken)
+    {
+        // Such a learner has no name in etcd's list.
+        ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
+        if (view.Find(Member) is { IsLearner: true, Id: { } id } added && added.Name == id)
         {
-            await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken);
-        }
-        catch (EtcdClusterException e)
-        {
-            context.Events.HostFailed(Member, e);
+            await RemoveAsync(id, onlyDead: true, cancellationToken);
+            await ClearHostAsync(isForGood: false, cancellationToken);
+            await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
+            context.Events.Warning($"{Member} never started, and was taken out again: the cluster goes on without it.");
         }
     }
 
-    /// <summary>Removes the member from the cluster's list.</summary>
-    /// <param name="id">Its ID there.</param>
-    /// <param name="onlyDead">True: not if it serves by now.</param>
+    /// <summary>Removes the member from etcd's list.</summary>
+    /// <param name="onlyDead">True refuses if the member has become healthy in the meantime.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>, <c>EtcdMemberServes</c>.</exception>
-    public async Task<ClusterView> RemoveAsync(string id, bool onlyDead, CancellationToken cancellationToken)
-    {
-        await PrepareRemovalAsync(id, cancellationToken);
-        return await _quorumGuard.ChangeMembersAsync(
-            new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, Member), cancellationToken,
-            view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
-                ? new EtcdClusterException(EtcdError.EtcdMemberServes, Member.Name) { Subject = back }
-                : null);
-    }
+    public Task RemoveAsync(string id, bool onlyDead, CancellationToken cancellationToken) => _quorumGuard.ChangeMembersAsync(
+        new MemberRemoved(id), Removal, cancellationToken,
+        view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
+            ? new EtcdClusterException(EtcdError.EtcdMemberServes, Member.Name) { Subject = back }
+            : null);
 
     /// <summary>Removes a member that clients may still use, as <see cref="QuorumGuard.RemoveAsync"/> does. A repair does not use this,
     /// because a member with wrong data must never be started again.</summary>
-    public async Task<ClusterView> RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
+    public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
+        => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
+
+    /// <summary>The phase for <see cref="ClearHostAsync"/>. A host that leaves for good may be unreachable.</summary>
+    public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
-        await PrepareRemovalAsync(id, cancellationToken);
-        return await _quorumGuard.RemoveAsync(Member, id, cancellationToken);
-    }
+        Pending = Change.On(
+            Member,
+            $"stop etcd, and move aside its manifest{(isForGood ? ", certificates, kubelet configuration" : "")} and the data in "
+                + Topology.DataDirectory),
+        Apply = async token =>
+        {
+            if (await ClearHostAsync(isForGood, token) is null && !isForGood)
+            {
+                throw new EtcdClusterException(EtcdError.EtcdMemberNotCleared, Member.Name) { Subject = Member };
+            }
+        },
+    };
 
     /// <summary>Clears the alarm CORRUPT once those that are left have the same data: with it no member is added.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdAlarmNotCleared</c>.</exception>
@@ -179,8 +165,7 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
             [.. (await ClusterAlarms.ListAsync(context.Etcd, view, cancellationToken)).Where(a => a.Alarm == EtcdAlarmKind.Corrupt)];
         if (corrupt.Length > 0)
         {
-            context.BeginChanges();
-            await new ClusterAlarms(context, _quorumGuard).ClearAsync(corrupt, null, cancellationToken);
+            await new ClusterAlarms(context, _quorumGuard).ClearAsync(corrupt, cancellationToken);
         }
     }
 
@@ -192,7 +177,6 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
         KubeletOptions options = KubeletOptions.Of(Topology, Member);
-        await LockAsync(cancellationToken);
         if (context.Hosts.IsForeign(Member))
         {
             context.Events.Warning($"{context.Hosts.NameOf(Member)} belongs to another cluster now and was not changed.");
@@ -229,7 +213,7 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
 
             MemberState state = await session.QueryAsync(MemberState.Query(Topology, Member, options), cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, state, context.Settings.StopTimeout, context.Run.Log, cancellationToken, onlyData: !isForGood);
+                session, Topology, state, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !isForGood);
         }
         catch (EtcdSshException e)
         {
@@ -242,18 +226,16 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
 
     /// <summary>Brings the other members' kubeadmcfg.yaml, here and on their hosts, to who the members are. Nothing restarts: their
     /// manifests name the members of their first start, which etcd never reads again.</summary>
-    public async Task FollowAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    public async Task UpdateConfigsAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
-        using StagingLock held = StagingLock.Take(request.StagingPath);
-        var folder = new StagingFolder(request.StagingPath);
-        StagedTopology.Write(topology, request.StagingPath);
+        StagedTopology.Write(topology, context.StagingPath);
         await context.With(context.Events with { HostFailed = WarnNotUpdated }).ForEachHostAsync(
             topology.Members.Where(m => m.Name != Member.Name),
-            async (member, token) =>
+            async (other, token) =>
             {
-                string text = KubeadmConfigWriter.Write(topology, member);
-                folder.WriteKubeadmConfig(member, text);
-                HostSession session = await context.Hosts.OpenAsync(member, token);
+                string text = KubeadmConfigWriter.Write(topology, other);
+                context.Staging.WriteKubeadmConfig(other, text);
+                HostSession session = await context.Hosts.OpenAsync(other, token);
                 FileStep step = MemberSteps.KubeadmConfig(text);
                 HostState state = await session.ObserveAsync([step], token);
                 if (state.Paths[step.Path].Kind == PathKind.File)
@@ -263,41 +245,9 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
             },
             cancellationToken);
 
-        void WarnNotUpdated(EtcdMember member, Exception error)
+        void WarnNotUpdated(EtcdMember other, Exception error)
             => context.Events.Warning(
-                $"{member}: its kubeadmcfg.yaml still names the old members ({error.Message}). Install-EtcdCluster mends it.");
-    }
-
-    private async Task PrepareRemovalAsync(string id, CancellationToken cancellationToken)
-    {
-        MemberId = id;
-        await LockAsync(cancellationToken);
-        await _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
-        context.Events.Progress(Member, "Removing it from the cluster");
-    }
-
-    // A learner that never started has no name in the list. It is of no use, and no other could join beside it.
-    private async Task UndoAsync(CancellationToken cancellationToken)
-    {
-        ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
-        if (view.Find(Member) is { IsLearner: true, Id: { } id } added && added.Name == id)
-        {
-            await RemoveAsync(id, onlyDead: true, cancellationToken);
-            await ClearHostAsync(isForGood: false, cancellationToken);
-            await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
-            context.Events.Warning($"{Member} never started, and was taken out again: the cluster goes on without it.");
-        }
-    }
-
-    // False when the host failed, which was told.
-    private async Task<bool> InstallAsync(
-        Func<CancellationToken, Task> ready, TimeSpan? catchUp, bool checkHost, CancellationToken cancellationToken)
-    {
-        var failures = new HostFailures(context.Events);
-        var installer = new ClusterInstaller(context.With(failures.Events)) { Ready = ready, CatchUpTimeout = catchUp };
-        EtcdRun? run = await installer.InstallAsync(
-            request, _ => Task.FromResult(true), checkHost, error => failures.Events.HostFailed(Member, error), cancellationToken);
-        return run is not null && failures.Count == 0;
+                $"{other}: its kubeadmcfg.yaml still names the old members ({error.Message}). Install-EtcdCluster mends it.");
     }
 
     private bool Serves(ClusterView view) => view.Find(Member) is { Service: EtcdMemberService.Serving };
@@ -326,11 +276,11 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
     }
 
     // Every other host tries a real connection to where the member is to listen. Nobody does yet: it is refused by the host itself.
-    private Task RequireReachableAsync(RunEvents told, CancellationToken cancellationToken)
+    private Task RequireReachableAsync(CancellationToken cancellationToken)
     {
         var desired = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
         string script = HostQuery.Join([ReachabilityCheck.Script([(desired.Member, desired.Port)])], mayFail: true);
-        return context.With(told).ForEachHostAsync(
+        return context.ForEachHostAsync(
             Topology.Members.Where(m => m.Name != Member.Name),
             async (other, token) =>
             {
@@ -345,14 +295,6 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
             cancellationToken);
     }
 
-    private Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        _quorumGuard.RequireAsync(
-            Topology.Members,
-            (name, topology, member, host) => NextStartRule.ForceNewCluster(name, topology, member, host)
-                ?? (member.Name == Member.Name ? NextStartRule.WithNewManifest(name, topology, member, host) : null),
-            cancellationToken),
-        RequireVersionAsync(cancellationToken));
-
     private async Task RequireVersionAsync(CancellationToken cancellationToken)
     {
         var absent = new HostEtcd([], [], IsKubeletRunning: true, Manifest: null, new DataOwnership(EtcdDataOwner.None, ""));
@@ -360,17 +302,6 @@ internal sealed class ClusterMembership(ClusterContext context, PlanRequest requ
         if (RestartRule.Refusal(context.Hosts.NameOf(Member), Member, EtcdManifest.Write(Topology, Member), absent, view) is { } refusal)
         {
             throw refusal;
-        }
-    }
-
-    private async Task LockAsync(CancellationToken cancellationToken)
-    {
-        context.BeginChanges();
-        await _quorumGuard.LockAsync([Member], cancellationToken);
-        if (!_isRecorded)
-        {
-            _isRecorded = true;
-            await OperationRecord.BeginAsync(context.Hosts, OperationKind.MemberChange, FinishCommand, cancellationToken);
         }
     }
 

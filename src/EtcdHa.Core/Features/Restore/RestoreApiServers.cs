@@ -9,15 +9,16 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="open">Connects to a control plane host.</param>
 internal sealed class RestoreApiServers(
     EtcdTopology topology, Func<EtcdSshTarget, CancellationToken, Task<ApiServerHost>> open, TimeSpan timeout, RunEvents events,
-    TimeProvider clock) : IAsyncDisposable
+    TimeProvider clock)
 {
-    private readonly List<ApiServerHost> _opened = [];
     private readonly List<ApiServerHost> _servers = [];
     private readonly List<string> _restarted = [];
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
 
-    /// <summary>The end of the restore's confirmation.</summary>
-    public string Effect => new ApiServerRollout(_servers, timeout, clock).EffectOf(Restartable);
+    /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
+    public string OutageNotice => new ApiServerRollout(_servers, timeout, clock).OutageNotice;
+
+    public IEnumerable<string> RestartableHosts => Restartable.Select(server => server.HostName);
 
     /// <summary>What the operator still has to restart.</summary>
     public string Advice => "etcd was restored. "
@@ -51,8 +52,7 @@ internal sealed class RestoreApiServers(
             int known = _servers.Count;
             try
             {
-                _opened.Add(await open(target, cancellationToken));
-                await InspectAsync(_opened[^1], cancellationToken);
+                await InspectAsync(await open(target, cancellationToken), cancellationToken);
             }
             catch (EtcdHaException e)
             {
@@ -74,14 +74,6 @@ internal sealed class RestoreApiServers(
             events.Progress(null, $"Restarting the API server on {server.HostName}");
             await server.RestartAsync(cancellationToken);
             _restarted.Add(server.HostName);
-        }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (ApiServerHost host in _opened)
-        {
-            await host.Session.DisposeAsync();
         }
     }
 

@@ -9,7 +9,6 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
@@ -39,6 +38,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
     /// <summary>True when etcd has to do that before the members are brought to one of the <see cref="Hops"/>.</summary>
     public bool LowersDataBefore(EtcdTopology hop) => LowersData && hop == Last;
+
+    /// <summary>True if one of the <see cref="Hops"/> has a newer minor version than some member runs when that hop starts.</summary>
+    public bool RaisesMinor(EtcdTopology hop)
+        => VersionOf(hop)?.Minor > (Hops.TakeWhile(earlier => earlier != hop).Select(VersionOf).LastOrDefault() ?? _oldest)?.Minor;
 
     /// <summary>True on the way from etcd 3.5 to 3.6, which does not start with what clients of etcd 2 left.</summary>
     public bool ChecksV2Store => _oldest?.Minor <= EtcdUpgrade.LastWithV2Store
@@ -105,21 +108,17 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     /// <summary>Has every host pull the images of the whole way, those of members that stay old for now, too.</summary>
-    /// <returns>False when a host failed, which was told.</returns>
     /// <exception cref="EtcdHostException"><c>EtcdImageDiffers</c>: a tag means two images.</exception>
-    public async Task<bool> PullAsync(ClusterHosts hosts, int throttleLimit, RunEvents events, CancellationToken cancellationToken)
+    public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
     {
-        var log = new OperationLog(events.Verbose, events.Warning);
-        var failures = new HostFailures(events);
         var pulled = new ConcurrentBag<EtcdHostImage>();
-        await ParallelHosts.ForEachHostAsync(Now.Members, throttleLimit, failures.Events, async (member, token) =>
+        await context.OnHostsAsync(Now.Members, async (member, session, token) =>
         {
-            HostSession session = await hosts.OpenAsync(member, token);
             foreach (EtcdTopology hop in Hops.DistinctBy(EtcdImage.For))
             {
-                events.Progress(member, "Pulling " + EtcdImage.For(hop));
+                context.Events.Progress(member, "Pulling " + EtcdImage.For(hop));
                 var site = new MemberTarget(hop, member, session.HostName, stagingPath);
-                pulled.Add(await ImagePuller.PullAsync(session, site, PullTime, log, token));
+                pulled.Add(await ImagePuller.PullAsync(session, site, PullTime, context.Log, token));
             }
         }, cancellationToken);
 
@@ -133,8 +132,6 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 throw new EtcdHostException(EtcdError.EtcdImageDiffers, same.Key.Image, string.Join("; ", digests)) { Subject = Now };
             }
         }
-
-        return failures.Count == 0;
     }
 
     /// <summary>The gates that need no more than the view.</summary>

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Features.Backup;
+
 namespace EtcdHa.Commands;
 
 /// <summary>Shows how the backups go that the hosts of a cluster take by themselves: the last one, the next one, and why one
@@ -24,10 +26,12 @@ public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
     private protected override string Activity => "Looking at the backups";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         // The newest backup may be on any host.
-        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
-        return cluster.WriteBackupScheduleAsync(cluster.Topology, cancellationToken);
+        RequireAllMembers(cluster.Topology, cluster.Members);
+        EtcdBackupSchedule schedule =
+            await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, cancellationToken);
+        cluster.Pipeline.WriteObject(schedule with { StagingPath = cluster.StagingPath });
     }
 }

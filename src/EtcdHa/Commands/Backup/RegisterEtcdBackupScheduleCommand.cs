@@ -1,4 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Spec.Yaml;
 
@@ -16,6 +18,8 @@ namespace EtcdHa.Commands;
 /// <para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
 /// Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Every six hours</summary>
@@ -28,8 +32,8 @@ namespace EtcdHa.Commands;
 /// <para>Each host keeps up to 24.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Register, "EtcdBackupSchedule", SupportsShouldProcess = true)]
-[OutputType(typeof(EtcdBackupSchedule))]
-public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
     /// <summary>The time from one backup to the next. The hosts take turns within it, and each may be late by a twelfth of it.</summary>
     [Parameter, ValidateSet("15m", "30m", "1h", "2h", "3h", "4h", "6h", "8h", "12h", "24h")]
@@ -45,28 +49,20 @@ public sealed class RegisterEtcdBackupScheduleCommand : ClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ScheduleBackups, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
     {
-        EtcdBackupScheduleSettings current = cluster.Topology.BackupSchedule ?? new();
+        EtcdBackupScheduleSettings current = context.Topology.BackupSchedule ?? new();
         var schedule = new EtcdBackupScheduleSettings
         {
             Interval = GoDuration.TryParse(Interval?.ToLowerInvariant() ?? "", out TimeSpan interval) ? interval : current.Interval,
             KeepLast = KeepLast ?? current.KeepLast,
         };
-        if (schedule != cluster.Topology.BackupSchedule)
+        if (schedule != context.Topology.BackupSchedule)
         {
             // One schedule applies to all hosts.
-            cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
+            RequireAllMembers(context.Topology, members);
         }
 
-        string every = Interval ?? GoDuration.Format(schedule.Interval);
-        string effect = $"Save etcd's data every {every} with a systemd timer, and keep the last {schedule.KeepLast}";
-        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => effect);
-        if (chosen.Count > 0)
-        {
-            cluster.Begin(ThisRun);
-            EtcdTopology recorded = await cluster.Backups().RegisterAsync(chosen, schedule, cancellationToken);
-            await cluster.WriteBackupScheduleAsync(recorded, cancellationToken);
-        }
+        return new BackupScheduleProcedure(context, members, schedule);
     }
 }

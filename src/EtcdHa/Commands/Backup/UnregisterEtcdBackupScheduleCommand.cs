@@ -1,4 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Commands;
 
@@ -6,6 +8,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the
 /// hosts, in /var/lib/etcdha/backups.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>No more backups by schedule</summary>
@@ -13,23 +17,16 @@ namespace EtcdHa.Commands;
 /// <para>Shows what there is now: Missing.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Unregister, "EtcdBackupSchedule", SupportsShouldProcess = true)]
-[OutputType(typeof(EtcdBackupSchedule))]
-public sealed class UnregisterEtcdBackupScheduleCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class UnregisterEtcdBackupScheduleCommand : ProcedureCommand
 {
     private protected override string Activity => "Ending backups";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
-        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => "Remove the timer that saves etcd's data");
-        if (chosen.Count > 0)
-        {
-            cluster.Begin(ThisRun);
-            EtcdTopology recorded = await cluster.Backups().UnregisterAsync(chosen, cancellationToken);
-            await cluster.WriteBackupScheduleAsync(recorded, cancellationToken);
-        }
-    }
+    private protected override bool AllowsSomeMembers => false;
+
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new BackupScheduleProcedure(context, members, null);
 }

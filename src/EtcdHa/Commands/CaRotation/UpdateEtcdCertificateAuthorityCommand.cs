@@ -1,13 +1,9 @@
 using System.Net;
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
-using EtcdHa.Core.Features.Certificates;
-using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
@@ -31,9 +27,12 @@ namespace EtcdHa.Commands;
 /// the confirmation says so. You must restart an API server that is not a static pod yourself; the rotation stops for that. An API server
 /// keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</para>
 /// <para>Other clients must trust the new CA, too, before the second pass, and have a
-/// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and both
-/// passes are refused until each is named with -KnownClient or listed in the topology. Once the third pass was begun, all that holds for
+/// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and a run
+/// that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Pass Trust to get
+/// the new CA first. Once the third pass was begun, all that holds for
 /// -Undo, too. If the topology lists no control plane hosts, a warning says so.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each pass and member.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Replace the CA</summary>
@@ -53,8 +52,8 @@ namespace EtcdHa.Commands;
 [Cmdlet(
     VerbsData.Update, "EtcdCertificateAuthority", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = Forward)]
-[OutputType(typeof(EtcdAuthorityUpdate))]
-public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 {
     private const string Forward = "Forward";
     private const string Back = "Back";
@@ -94,124 +93,11 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
-        var staged = new StagedRotation(new(cluster.StagingPath), Undo);
-        if (staged.HasEnded)
-        {
-            if (await cluster.Pipeline.ShouldProcessAsync(cluster.StagingPath, "Delete the files of the old certificate authority"))
-            {
-                using StagingLock held = StagingLock.Take(cluster.StagingPath);
-                staged.Forget();
-                cluster.Pipeline.WriteWarning("The certificate authority had been replaced already; the old one's files are deleted now.");
-            }
+    private protected override bool AllowsSomeMembers => false;
 
-            return;
-        }
+    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
 
-        EtcdAuthorityPass? begun = staged.Begun;
-        IReadOnlyList<EtcdAuthorityPass> passes = RotationOrder.Of(begun, Pass, Undo);
-        if (cluster.Topology.ControlPlaneHosts().Count == 0)
-        {
-            cluster.Pipeline.WriteWarning(ControlPlaneRules.NotListed);
-        }
-
-        List<ClientRenewal> clients = [];
-        List<ApiServerHost> servers = [];
-        try
-        {
-            foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
-            {
-                clients.Add(await cluster.ClientRenewalAsync(cluster.Topology, host, ThisRun, cancellationToken));
-                await clients[^1].ObserveAsync(cancellationToken, mustBeOurs: true);
-                servers.Add(cluster.ApiServerOn(host, clients[^1].Session, TimeSpan.FromSeconds(HealthTimeoutSec)));
-                await servers[^1].InspectAsync(cancellationToken);
-            }
-
-            await RotateAsync(cluster, passes, clients, servers, begun, cancellationToken);
-        }
-        finally
-        {
-            foreach (ClientRenewal client in clients)
-            {
-                await client.DisposeAsync();
-            }
-        }
-    }
-
-    private async Task RotateAsync(
-        ClusterWork cluster, IReadOnlyList<EtcdAuthorityPass> passes, List<ClientRenewal> clients, List<ApiServerHost> servers,
-        EtcdAuthorityPass? begun, CancellationToken cancellationToken)
-    {
-        EtcdTopology topology = cluster.Topology;
-        var request = new RotationRequest { IsRollback = Undo, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient };
-        TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        ClusterContext context = cluster.Begin(ThisRun, new() { HealthTimeout = time });
-        using CertificateRenewal renewal = cluster.Renewal(topology, time);
-        bool isRecorded = false;
-        var rotation = new CaRotator(context, request, renewal, clients, cluster.Pipeline.WriteObject)
-        {
-            Save = SkipSnapshot ? null : token => cluster.SaveFirstAsync(topology, [], token),
-            Record = RecordAsync,
-            ApiServers = new(servers, time, cluster.Events, TimeProvider.System),
-        };
-        bool isOver = await rotation.IsCaExpiredAsync(cancellationToken);
-        if (isOver)
-        {
-            cluster.Pipeline.WriteWarning($"The certificate authority of {topology} has ended, and the members let nobody in. They get a "
-                + "new one and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
-        }
-        else if (await rotation.UnknownClientsAsync(cancellationToken) is [_, ..] unknown)
-        {
-            cluster.Pipeline.WriteWarning($"Clients that are not known are connected to {topology}: {string.Join(", ", unknown)}. "
-                + "They must trust the CA that stays before it signs, and have a certificate by it before the other one is dropped.");
-        }
-
-        string effect = $"Replace the certificate authority ({(isOver ? "all members restart together" : string.Join(", ", passes))})";
-        if (rotation.RestartsApiServers(passes))
-        {
-            effect += rotation.ApiServers.Effect;
-            await rotation.ApiServers.WarnAsync(isEtcdHealthy: !isOver, cancellationToken);
-        }
-
-        if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect))
-        {
-            return;
-        }
-
-        using StagingLock held = StagingLock.Take(cluster.StagingPath);
-        if (new StagedRotation(new(cluster.StagingPath), Undo).Begun != begun)
-        {
-            throw new EtcdClusterException(EtcdError.AuthorityPassRefused, passes[0], "another run went on with it meanwhile");
-        }
-
-        await context.NewQuorumGuard().LockAsync(topology.Members, cancellationToken);
-        if (begun is not null)
-        {
-            await RecordAsync(cancellationToken);
-        }
-
-        try
-        {
-            if (await rotation.RunAsync(passes, cancellationToken))
-            {
-                await cluster.Hosts.EndEarlierRunsAsync(cancellationToken);
-            }
-        }
-        finally
-        {
-            if (isRecorded && !cancellationToken.IsCancellationRequested && new StagedRotation(new(cluster.StagingPath)).Begun is null)
-            {
-                await OperationRecord.EndAsync(cluster.Hosts, OperationKind.CaRotation, cancellationToken);
-            }
-        }
-
-        Task RecordAsync(CancellationToken token)
-        {
-            isRecorded = true;
-            string finish = $"Update-EtcdCertificateAuthority, with the staging folder {cluster.StagingPath} of {ThisRun.Owner}";
-            return OperationRecord.BeginAsync(cluster.Hosts, OperationKind.CaRotation, finish, token);
-        }
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
+        context,
+        new() { IsRollback = Undo, Pass = Pass, SkipSnapshot = SkipSnapshot, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient });
 }

@@ -1,9 +1,9 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
@@ -22,6 +22,8 @@ namespace EtcdHa.Commands;
 /// cannot be done it stays as it was, and a warning says what to write there.</para>
 /// <para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</para>
 /// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdExternalConfigUpdate for each host and for the ConfigMap.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Once a member was added</summary>
@@ -35,8 +37,8 @@ namespace EtcdHa.Commands;
 /// <para>Inspects the hosts and changes nothing.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdExternalConfig", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdExternalConfigUpdate))]
-public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
 {
     /// <summary>Whose client certificate the API servers get. Every member's is as good; a member's own host keeps its own.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member's")]
@@ -61,100 +63,8 @@ public sealed class UpdateEtcdExternalConfigCommand : ClusterCommand
 
     private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        TimeSpan timeout = TimeSpan.FromSeconds(TimeoutSec);
-        List<ApiServerUpdate> servers = [];
-        try
-        {
-            foreach (EtcdSshTarget host in cluster.Topology.ControlPlaneHosts())
-            {
-                servers.Add(await cluster.ApiServerUpdateAsync(host, ThisRun, timeout, cancellationToken));
-                servers[^1].AlwaysRestarts = Restart;
-                await servers[^1].ObserveAsync(Force, cancellationToken);
-            }
+    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(TimeoutSec) };
 
-            string endpoints = string.Join(", ", cluster.Topology.ClientUrls());
-            var rollout = new ApiServerRollout(servers, timeout, TimeProvider.System);
-            List<ApiServerUpdate> chosen = [];
-            foreach (ApiServerUpdate server in servers)
-            {
-                string effect = server.IsDue ? $"Let its API server use {endpoints}, and restart it{rollout.OutageNotice}"
-                    : Restart ? $"Restart its API server{rollout.OutageNotice}"
-                    : "See that its API server reaches etcd; it names the members";
-                if (await cluster.Pipeline.ShouldProcessAsync(server.Session.HostName, effect))
-                {
-                    chosen.Add(server);
-                }
-            }
-
-            KubeadmConfigUpdate? kubeadm = await FindKubeadmAsync(cluster, servers, cancellationToken);
-            bool withKubeadm = kubeadm?.IsDue == true
-                && await cluster.Pipeline.ShouldProcessAsync(KubeadmConfigMap.Name, $"Let etcd.external name {endpoints}");
-            if (chosen.Count == 0 && !withKubeadm)
-            {
-                return;
-            }
-
-            using StagingLock held = StagingLock.Take(cluster.StagingPath);
-            foreach (ApiServerUpdate server in chosen.OrderBy(s => s.Session.HostName, StringComparer.Ordinal))
-            {
-                await server.Session.AcquireLockAsync(cancellationToken);
-            }
-
-            await rollout.RunAsync(chosen, s => s.Restarts, s => UpdateAsync(cluster, s, cancellationToken), cancellationToken);
-            if (withKubeadm || kubeadm?.IsDue != true)
-            {
-                await UpdateAsync(cluster, kubeadm, cancellationToken);
-            }
-        }
-        finally
-        {
-            foreach (ApiServerUpdate server in servers)
-            {
-                await server.DisposeAsync();
-            }
-        }
-    }
-
-    // Looked at anew behind the lock: it may have been changed since.
-    private async Task UpdateAsync(ClusterWork cluster, ApiServerUpdate server, CancellationToken cancellationToken)
-    {
-        HostSession session = server.Session;
-        cluster.Events.Progress(null, $"Updating the API server on {session.HostName}");
-        await server.ObserveAsync(Force, cancellationToken);
-        cluster.Pipeline.WriteObject(await server.RunAsync(cluster.ClientMemberFor(session), cancellationToken));
-        await session.EndEarlierRunAsync(cancellationToken);
-    }
-
-    private static async Task UpdateAsync(ClusterWork cluster, KubeadmConfigUpdate? kubeadm, CancellationToken cancellationToken)
-    {
-        if (kubeadm is not null && await kubeadm.RunAsync(cancellationToken) is { } updated)
-        {
-            cluster.Pipeline.WriteObject(updated);
-            return;
-        }
-
-        cluster.Pipeline.WriteWarning(
-            "kubeadm's own configuration was left as it is, as none of the hosts could read and write it. If kubeadm made this control "
-            + $"plane, run 'kubectl edit {KubeadmConfigMap.Name}' and let etcd.external.endpoints have: "
-            + string.Join(", ", cluster.Topology.ClientUrls()));
-    }
-
-    // One ConfigMap for all hosts: the first that can read it tells.
-    private static async Task<KubeadmConfigUpdate?> FindKubeadmAsync(
-        ClusterWork cluster, IReadOnlyList<ApiServerUpdate> servers, CancellationToken cancellationToken)
-    {
-        foreach (HostSession session in servers.Select(s => s.Session))
-        {
-            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
-            {
-                var kubeadm = new KubeadmConfigUpdate(cluster.Topology, cluster.StagingPath, session, found);
-                await kubeadm.ObserveAsync(cancellationToken);
-                return kubeadm;
-            }
-        }
-
-        return null;
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new ExternalConfigProcedure(context, members[0]) { MayReplaceOtherEtcd = Force, AlwaysRestarts = Restart };
 }

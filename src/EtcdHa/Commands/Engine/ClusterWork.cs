@@ -3,17 +3,11 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Features.Certificates;
-using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Maintenance;
-using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -78,14 +72,6 @@ internal sealed class ClusterWork(
         topology = Guard.Topology;
     }
 
-    /// <summary>The same cluster with another topology, for work on some of its members. It has connections of its own.</summary>
-    public ClusterWork With(EtcdTopology desired, params string[] names) => new(
-        desired, [.. desired.Members.Where(m => names.Contains(m.Name))], stagingPath, throttleLimit, activity, pipeline, connector,
-        targets)
-    {
-        Hosts = { Guard = Guard },
-    };
-
     /// <summary>Told what happens: verbose text, warnings, progress, and an error for a host that failed.</summary>
     public RunEvents Events => new()
     {
@@ -115,19 +101,6 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>Refuses to work on some members only.</summary>
-    /// <param name="command">The cmdlet that can do no less.</param>
-    /// <exception cref="EtcdTopologyException"><c>ClusterNotWhole</c>.</exception>
-    public void RequireAllMembers(string command)
-    {
-        if (members.Count < topology.Members.Count)
-        {
-            throw new EtcdTopologyException(
-                EtcdError.ClusterNotWhole, string.Join(", ", members), topology, command)
-            { Subject = topology };
-        }
-    }
-
     /// <summary>What the connections need to change their hosts.</summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
@@ -151,21 +124,6 @@ internal sealed class ClusterWork(
             : may;
     }
 
-    /// <summary>Asks about each member by itself; gives those it may be done to.</summary>
-    public async Task<IReadOnlyList<EtcdMember>> ChooseAsync(IReadOnlyList<EtcdMember> asked, Func<EtcdMember, string> effect)
-    {
-        var chosen = new List<EtcdMember>();
-        foreach (EtcdMember member in asked)
-        {
-            if (await pipeline.ShouldProcessAsync($"{member} ({Hosts.NameOf(member)})", effect(member)))
-            {
-                chosen.Add(member);
-            }
-        }
-
-        return chosen;
-    }
-
     /// <summary>Asks the members with a certificate of the caller's, directly or through SSH.</summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
@@ -187,26 +145,6 @@ internal sealed class ClusterWork(
         return context;
     }
 
-    /// <summary>Renews certificates of the members.</summary>
-    /// <param name="desired">The topology that says what they are to be.</param>
-    /// <param name="healthTimeout">The time that the members have to be healthy again.</param>
-    /// <param name="isTopologyNew">As <see cref="CertificateRenewal.IsTopologyNew"/>.</param>
-    public CertificateRenewal Renewal(EtcdTopology desired, TimeSpan healthTimeout, bool isTopologyNew = false) => new(
-        Context with { Topology = desired, Settings = Context.Settings with { HealthTimeout = healthTimeout } },
-        new ServedCertificates(connector, directFirst: !topology.ThroughSsh),
-        ProbeWithFallback())
-    {
-        IsTopologyNew = isTopologyNew,
-    };
-
-    /// <summary>Writes how some members are.</summary>
-    /// <param name="chosen">The topology's members; null: all that it or the cluster has.</param>
-    public async Task WriteMembersAsync(ClusterView view, IReadOnlyList<EtcdMember>? chosen, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<EtcdMemberStatus> all = await MemberStatuses.OfAsync(view, Hosts, stagingPath, cancellationToken);
-        pipeline.WriteObjects(all.Where(m => chosen is null || chosen.Any(c => c.Name == m.Member?.Name)));
-    }
-
     /// <summary>The alarms that are raised now.</summary>
     public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(CancellationToken cancellationToken)
     {
@@ -223,82 +161,6 @@ internal sealed class ClusterWork(
             .. (await DataComparison.CompareAsync(Etcd, view, cancellationToken)).Select(row => row with { StagingPath = stagingPath }),
         ];
     }
-
-    /// <summary>The backups that the hosts take by themselves.</summary>
-    public BackupSchedule Backups() => new(Context);
-
-    /// <summary>Writes how they go.</summary>
-    /// <param name="current">The topology with the schedule that is recorded now.</param>
-    public async Task WriteBackupScheduleAsync(EtcdTopology current, CancellationToken cancellationToken)
-    {
-        EtcdBackupSchedule schedule = await BackupSchedule.ObserveAsync(current, Hosts, TimeProvider.System, cancellationToken);
-        pipeline.WriteObject(schedule with { StagingPath = stagingPath });
-    }
-
-    /// <summary>Saves the cluster's data into the staging folder, and proves it.</summary>
-    /// <param name="without">Members whose data is not taken.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
-    public async Task SaveAsync(IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<EtcdEndpointHealth> rows = await Etcd.CheckAsync(topology, cancellationToken);
-        EtcdMember source = rows.Where(r => without.All(m => m.Name != r.Member!.Name))
-            .MaxBy(r => (r.HasQuorum == true, r.IsLeader == true))!.Member!;
-        SafetySnapshots snapshots = new StagingFolder(stagingPath).Snapshots;
-        string path = snapshots.Prepare(DateTimeOffset.UtcNow);
-        Report(source, "Saving a snapshot");
-        EtcdSnapshot saved = await SnapshotDownload.SaveAsync(Etcd, topology, source, path, null, cancellationToken);
-        if (saved.Findings is [{ } damage, ..])
-        {
-            File.Delete(path);
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
-        }
-
-        pipeline.WriteVerbose($"{source}'s data is saved as {path}.");
-        foreach (string old in snapshots.Prune(path))
-        {
-            pipeline.WriteVerbose($"{old}: {EtcdChange.Removed}");
-        }
-    }
-
-    /// <summary>As <see cref="SaveAsync"/>, for a cmdlet that has -SkipSnapshot.</summary>
-    /// <param name="subject">What is to be changed afterwards.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
-    public async Task SaveFirstAsync(object subject, IReadOnlyList<EtcdMember> without, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await SaveAsync(without, cancellationToken);
-        }
-        catch (EtcdHaException e)
-        {
-            throw new EtcdClusterException(e, EtcdError.EtcdNotSaved, subject, e.Message) { Subject = subject };
-        }
-    }
-
-    /// <summary>Disturbs members one after the other; one that fails is an error of its own, and so is each that is not touched because of
-    /// it.</summary>
-    public Task RollAsync(
-        QuorumGuard quorumGuard,
-        IReadOnlyList<EtcdMember> chosen,
-        Func<EtcdMember, CancellationToken, Task> disrupt,
-        CancellationToken cancellationToken)
-        => quorumGuard.RollAsync(
-            chosen,
-            (member, token) =>
-            {
-                Report(member, activity);
-                return disrupt(member, token);
-            },
-            Events.HostFailed,
-            (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
-            cancellationToken);
-
-    /// <summary>Records a change in the operator's topology file, or warns that the file cannot be written.</summary>
-    public void FollowFile(Func<EtcdTopology, EtcdTopology> change)
-        => TopologyRecorder.RecordInFile(topology, stagingPath, change, pipeline.WriteWarning);
-
-    /// <summary>Records the cluster's identity and a member that changed in the operator's topology file.</summary>
-    public void FollowFile(EtcdTopology desired, EtcdMember changed) => FollowFile(file => file.WithMemberOf(desired, changed));
 
     public async ValueTask DisposeAsync()
     {
@@ -327,47 +189,7 @@ internal sealed class ClusterWork(
     public Task<IReadOnlyList<ControlPlaneCheck>> CheckControlPlaneAsync(CancellationToken cancellationToken)
         => ControlPlaneCheck.RunAsync(topology, connector, targets, TimeSpan.FromSeconds(30), DateTimeOffset.UtcNow, cancellationToken);
 
-    /// <summary>The member whose client certificate a control plane host gets. A member's own host keeps that member's.</summary>
-    public EtcdMember ClientMemberFor(HostSession controlPlane)
-        => topology.Members.FirstOrDefault(m => Hosts.NameOf(m) == controlPlane.HostName) ?? members[0];
-
-    /// <summary>Renews the API servers' client on a host of the control plane, which is connected to now.</summary>
-    public async Task<ClientRenewal> ClientRenewalAsync(
-        EtcdTopology desired, EtcdSshTarget host, RunIdentity identity, CancellationToken cancellationToken)
-    {
-        HostRun run = RunOf(identity.On(topology));
-        HostSession session = await HostSession.OpenAsync(connector, targets.Resolve(host, topology), run, cancellationToken);
-        var probe = new HealthProbe(new EtcdHealthClient(), connector, targets, host);
-        return new ClientRenewal(desired, stagingPath, session, probe, run.Log, TimeProvider.System);
-    }
-
-    /// <summary>Lets the API server of a control plane's host, which is connected to now, use the members.</summary>
-    /// <param name="time">That an API server has to come back.</param>
-    public async Task<ApiServerUpdate> ApiServerUpdateAsync(
-        EtcdSshTarget host, RunIdentity identity, TimeSpan time, CancellationToken cancellationToken)
-    {
-        ClientRenewal client = await ClientRenewalAsync(topology, host, identity, cancellationToken);
-        var log = new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning);
-        return new(topology, stagingPath, client, ApiServerOn(host, client.Session, time), log);
-    }
-
-    /// <summary>The API server of a control plane host that is connected already.</summary>
-    /// <param name="timeout">The time that the API server has to become ready.</param>
-    public ApiServerHost ApiServerOn(EtcdSshTarget host, HostSession session, TimeSpan timeout) => new(
-        session, token => connector.ConnectAsync(targets.Resolve(host, topology), token), timeout,
-        new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning), TimeProvider.System);
-
-    /// <summary>Restarts the API servers after a restore.</summary>
-    /// <param name="recorded">The topology with the control plane hosts that are recorded now.</param>
-    public RestoreApiServers RestoreApiServers(EtcdTopology recorded, HostRun run, TimeSpan timeout) => new(
-        recorded,
-        async (host, token) =>
-            ApiServerOn(host, await HostSession.OpenAsync(connector, targets.Resolve(host, topology), run, token), timeout),
-        timeout, Events, TimeProvider.System);
-
-    private EtcdClusterClient NewClient() => new(ProbeWithFallback(), Hosts, stagingPath, AnswerTime);
-
-    private HealthProbe ProbeWithFallback() => new(new EtcdHealthClient(), connector, targets, directFirst: !topology.ThroughSsh);
+    private EtcdClusterClient NewClient() => new(new SshAccess(connector, targets).ProbeFor(topology), Hosts, stagingPath, AnswerTime);
 
     private void Report(EtcdMember? member, string text)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Errors;
 
@@ -82,8 +83,9 @@ public abstract class GuardedCommand : HostCommand
     private async Task RollAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
-        await cluster.RollAsync(quorumGuard, cluster.Members, async (member, token) =>
+        ClusterContext context = cluster.Begin(ThisRun, settings);
+        QuorumGuard quorumGuard = context.NewQuorumGuard();
+        await context.RollAsync(quorumGuard, cluster.Members, async (member, token) =>
         {
             HostSession session = await cluster.Hosts.OpenAsync(member, token);
             var progress = new Told(text => cluster.Events.Progress(member, text));

@@ -21,7 +21,7 @@ public abstract class ProcedureCommand : ClusterCommand
     {
         if (!AllowsSomeMembers)
         {
-            cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
+            RequireAllMembers(cluster.Topology, cluster.Members);
         }
 
         ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits) with { Journal = null };

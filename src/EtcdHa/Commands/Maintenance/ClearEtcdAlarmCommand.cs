@@ -14,6 +14,8 @@ namespace EtcdHa.Commands;
 /// others' data and clears the alarm.</para>
 /// <para>One alarm stops the writes of all members, so that all are cleared, whichever member is named.</para>
 /// <para>When it ends without an error the alarms are gone, and the cluster was seen to take a write.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member, with -Recover.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>The database is full</summary>
@@ -21,8 +23,8 @@ namespace EtcdHa.Commands;
 /// <para>Asks first, and shows what became of each database.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Clear, "EtcdAlarm", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdDefragmentation))]
-public sealed class ClearEtcdAlarmCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 {
     /// <summary>Makes room in full databases first.</summary>
     [Parameter]
@@ -46,25 +48,9 @@ public sealed class ClearEtcdAlarmCommand : ClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<EtcdAlarm> raised = await cluster.AlarmsAsync(cancellationToken);
-        bool makesRoom = Recover && raised.Any(a => a.Alarm == EtcdAlarmKind.NoSpace);
-        string effect = (makesRoom ? "Compact, defragment each database, and clear the alarms " : "Clear the alarms ")
-            + string.Join(", ", raised);
-        if (raised.Count == 0 || !await cluster.Pipeline.ShouldProcessAsync($"{cluster.Topology}", effect))
-        {
-            return;
-        }
+    private protected override OperationSettings Limits
+        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
 
-        var limits = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        ClusterContext context = cluster.Begin(ThisRun, limits);
-        QuorumGuard quorumGuard = context.NewQuorumGuard();
-        var alarms = new ClusterAlarms(context, quorumGuard);
-        var defragmentation = new Defragmentation(context, quorumGuard, new() { Pause = TimeSpan.Zero });
-        await alarms.ClearAsync(raised, Recover ? MakeRoomAsync : null, cancellationToken);
-
-        Task MakeRoomAsync(CancellationToken token) => alarms.MakeRoomAsync(
-            KeepRevision, defragmentation, row => cluster.Pipeline.WriteObject(row with { StagingPath = cluster.StagingPath }), token);
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
 }

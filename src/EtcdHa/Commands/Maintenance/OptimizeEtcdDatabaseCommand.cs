@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -17,6 +16,8 @@ namespace EtcdHa.Commands;
 /// <para>The kubelet restarts an etcd that answers nobody for 80 seconds. The first member's speed tells how long the next one would take;
 /// where that is more than 60 seconds it is refused, and -Offline is the way: etcd is stopped, defragmented by the tool of its own image,
 /// and started again.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>What would it bring?</summary>
@@ -29,8 +30,8 @@ namespace EtcdHa.Commands;
 /// <para>Also where it hardly pays.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Optimize, "EtcdDatabase", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdDefragmentation))]
-public sealed class OptimizeEtcdDatabaseCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
 {
     /// <summary>How much of a database must be free, in percent.</summary>
     [Parameter, ValidateRange(0, 100)]
@@ -61,30 +62,10 @@ public sealed class OptimizeEtcdDatabaseCommand : ClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        var policy = new DefragmentationPolicy
-        {
-            FreePercent = MinimumFreePercent,
-            Free = MinimumFree,
-            Pause = TimeSpan.FromSeconds(PauseSec),
-            IsOffline = Offline,
-        };
-        ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        EtcdDefragmentation[] found = [.. cluster.Members.Select(m => Defragmentation.Of(view, m))];
-        cluster.Pipeline.WriteObjects(found.Where(d => !policy.IsWorthIt(d)).Select(Staged));
-        Dictionary<string, EtcdDefragmentation> worthIt = found.Where(policy.IsWorthIt).ToDictionary(d => d.Member.Name);
-        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(
-            [.. found.Where(policy.IsWorthIt).Select(d => d.Member)],
-            m => $"Defragment its database of {EtcdHealthText.Size(worthIt[m.Name].SizeBefore)}, {worthIt[m.Name].FreePercent} % free");
-        if (chosen.Count > 0)
-        {
-            var limits = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-            ClusterContext context = cluster.Begin(ThisRun, limits);
-            var work = new Defragmentation(context, context.NewQuorumGuard(), policy);
-            await work.RunAsync(chosen, row => cluster.Pipeline.WriteObject(Staged(row)), cancellationToken);
-        }
+    private protected override OperationSettings Limits
+        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
 
-        EtcdDefragmentation Staged(EtcdDefragmentation row) => row with { StagingPath = cluster.StagingPath };
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new DefragmentProcedure(
+        context, members,
+        new() { FreePercent = MinimumFreePercent, Free = MinimumFree, Pause = TimeSpan.FromSeconds(PauseSec), IsOffline = Offline });
 }

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
@@ -9,11 +10,13 @@ namespace EtcdHa.Commands;
 /// <para>The next member is restarted when every one that served before serves again, and has for 5 seconds. The leader hands its
 /// leadership over first. A member that does not come back ends the command: no other is touched. Each result was seen: another process,
 /// which serves.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRestart for each member.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Restart all members</summary>
 /// <code>$topology | Restart-EtcdMember</code>
-/// <para>Asks for each, then takes one after the other.</para>
+/// <para>Asks once, then takes one after the other.</para>
 /// </example>
 /// <example>
 /// <summary>Restart one member</summary>
@@ -21,8 +24,8 @@ namespace EtcdHa.Commands;
 /// <para>Refused where the others would not keep the cluster up.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Restart, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMemberRestart))]
-public sealed class RestartEtcdMemberCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class RestartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for.</summary>
     [Parameter]
@@ -38,22 +41,9 @@ public sealed class RestartEtcdMemberCommand : ClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => "Restart etcd");
-        if (chosen.Count == 0)
-        {
-            return;
-        }
+    private protected override OperationSettings Limits
+        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
 
-        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
-        await cluster.RollAsync(quorumGuard, chosen, async (member, token) =>
-        {
-            HostSession session = await cluster.Hosts.OpenAsync(member, token);
-            EtcdMemberRestart result = await MemberRestart.RunAsync(
-                quorumGuard, session, cluster.Topology, member, token);
-            cluster.Pipeline.WriteObject(result with { StagingPath = cluster.StagingPath });
-        }, cancellationToken);
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new RestartMembersProcedure(context, members);
 }

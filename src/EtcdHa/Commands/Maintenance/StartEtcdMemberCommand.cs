@@ -1,5 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
@@ -9,6 +11,8 @@ namespace EtcdHa.Commands;
 /// only waited for. When the whole cluster was stopped, start its members together.</para>
 /// <para>A member that cannot go on with the data it has is refused, with the cmdlet that mends it: the cluster removed it meanwhile, or
 /// was founded anew, or its data is gone.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member that was started.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>After the work on a host</summary>
@@ -16,8 +20,8 @@ namespace EtcdHa.Commands;
 /// <para>Starts whatever is stopped.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Start, "EtcdMember", SupportsShouldProcess = true)]
-[OutputType(typeof(EtcdMemberStatus))]
-public sealed class StartEtcdMemberCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class StartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash
     /// back-off, the kubelet is restarted to clear it; that stops no container.</summary>
@@ -29,46 +33,8 @@ public sealed class StartEtcdMemberCommand : ClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        ClusterView before = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        var startable = new List<EtcdMember>();
+    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
 
-        // After one that fails no other is touched: those that are sure to start come first, and those whose hosts do not answer last.
-        IEnumerable<EtcdMemberStatus> all = cluster.Members.Select(m => MemberStatuses.Of(before, m, before.Find(m), ""))
-            .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 });
-        foreach (EtcdMemberStatus found in all)
-        {
-            EtcdMember member = found.Member!;
-            if (found.State is EtcdMemberState.Stopped or EtcdMemberState.Down or EtcdMemberState.Unknown)
-            {
-                startable.Add(member);
-            }
-            else if (found.State is not (EtcdMemberState.Serving or EtcdMemberState.Learning))
-            {
-                cluster.Events.HostFailed(
-                    member,
-                    new EtcdClusterException(EtcdError.EtcdMemberNotStartable, member, found.Reason, found.Remedy) { Subject = member });
-            }
-        }
-
-        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(startable, _ => "Start etcd as it was stopped");
-        if (chosen.Count == 0)
-        {
-            return;
-        }
-
-        TimeSpan limit = TimeSpan.FromSeconds(HealthTimeoutSec);
-        QuorumGuard quorumGuard = cluster.Begin(ThisRun, new() { HealthTimeout = limit }).NewQuorumGuard();
-        await cluster.RollAsync(quorumGuard, chosen, async (member, token) =>
-            await MemberStop.StartAsync(quorumGuard, await cluster.Hosts.OpenAsync(member, token), member, token), cancellationToken);
-        ClusterView view = await MemberStop.AwaitAsync(quorumGuard, chosen, limit, TimeProvider.System, cancellationToken);
-        if (before.Quorum.HasQuorum != true)
-        {
-            // With a quorum, the quorum guard has compared each member already.
-            await DataComparison.CheckStartedAsync(cluster.Etcd, view, chosen, cluster.Pipeline.WriteWarning, cancellationToken);
-        }
-
-        await cluster.WriteMembersAsync(view, chosen, cancellationToken);
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new StartMembersProcedure(context, members);
 }

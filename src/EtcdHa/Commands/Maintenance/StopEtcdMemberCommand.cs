@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
@@ -12,6 +13,8 @@ namespace EtcdHa.Commands;
 /// stay would not keep the cluster up.</para>
 /// <para>Get-EtcdMember, Get-EtcdQuorum and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count
 /// it as away: while it is, they survive one loss less.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Work on a host</summary>
@@ -19,8 +22,8 @@ namespace EtcdHa.Commands;
 /// <para>Then the host may be changed and rebooted. $topology | Start-EtcdMember brings the member back.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Stop, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMemberStatus))]
-public sealed class StopEtcdMemberCommand : ClusterCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class StopEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for.</summary>
     [Parameter]
@@ -43,24 +46,9 @@ public sealed class StopEtcdMemberCommand : ClusterCommand
         }
     }
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        ClusterView before = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        string effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, cluster.Members), before, TimeSpan.Zero).Text;
-        IReadOnlyList<EtcdMember> chosen = await cluster.ChooseAsync(cluster.Members, _ => $"Stop etcd until Start-EtcdMember ({effect})");
-        if (chosen.Count == 0)
-        {
-            return;
-        }
+    private protected override OperationSettings Limits
+        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
 
-        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
-        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
-        await quorumGuard.WaitUntilSafeToStopAsync(chosen, cancellationToken);
-        await ParallelHosts.ForEachHostAsync(chosen, ThrottleLimit, cluster.Events, async (member, token) =>
-        {
-            cluster.Events.Progress(member, "Waiting for etcd's end");
-            await MemberStop.StopAsync(quorumGuard, await cluster.Hosts.OpenAsync(member, token), cluster.Topology, member, token);
-        }, cancellationToken);
-        await cluster.WriteMembersAsync(await quorumGuard.ObserveAsync(chosen, cancellationToken), chosen, cancellationToken);
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new StopMembersProcedure(context, members);
 }

@@ -1,9 +1,7 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
@@ -16,6 +14,8 @@ namespace EtcdHa.Commands;
 /// be added; replace it with Repair-EtcdMember, or remove it first. etcd 3.3 and older know no learners and are refused.</para>
 /// <para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API
 /// servers learn of the new member by Update-EtcdExternalConfig.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>From three members to five</summary>
@@ -23,7 +23,7 @@ namespace EtcdHa.Commands;
 /// <para>One after the other; each asks first, and ends when the member votes.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMembershipChange))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class AddEtcdMemberCommand : MembershipCommand
 {
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
@@ -44,58 +44,8 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.AddMember, members);
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
-        EtcdMember added = TopologyRules.ValidateMember(NewMember);
-        EtcdQuorum now = await ObserveAsync(cluster, added, cancellationToken);
-        EtcdTopology desired = Desired(cluster, added, now);
-        await using ClusterWork work = cluster.With(desired, added.Name);
-        await cluster.Guard!.CheckNewHostAsync(work.Hosts, added, cancellationToken);
-        string effect = $"Add it to {cluster.Topology}: {desired.Members.Count} members, quorum {(desired.Members.Count / 2) + 1}";
-        if (await cluster.Pipeline.ShouldProcessAsync($"{added} ({work.Hosts.NameOf(added)})", effect))
-        {
-            string finish = $"Add-EtcdMember '{added.Name}={added.Address}'";
-            await ChangeAsync(work, desired, EtcdMembershipStatus.Joined, finish, JoinAsync, cancellationToken);
-            if (now.Members.Count == 1)
-            {
-                cluster.Pipeline.WriteWarning(
-                    $"If {cluster.Topology.Members[0]} still has initial-cluster-state=new and loses its data, it starts an empty cluster "
-                    + "by itself. Once there are three members, run Install-EtcdCluster -DisableBootstrap.");
-            }
-        }
+    private protected override bool AllowsSomeMembers => false;
 
-        async Task<ClusterView?> JoinAsync(ClusterMembership membership)
-        {
-            // What a member of this very cluster left is of no use: who was removed is never let in again.
-            if (Find(now, added) is null && await membership.HasOldDataAsync(cancellationToken))
-            {
-                await membership.ClearHostAsync(isForGood: false, cancellationToken);
-            }
-
-            return await membership.JoinAsync(TimeSpan.FromSeconds(CatchUpTimeoutSec), cancellationToken);
-        }
-    }
-
-    // An earlier run may have come as far as to the topology, or to the cluster's list.
-    private static EtcdTopology Desired(ClusterWork cluster, EtcdMember added, EtcdQuorum now)
-    {
-        EtcdTopology topology = cluster.Topology;
-        bool isThere = topology.Members.Any(m => m.Name == added.Name);
-        if (isThere && Find(now, added) is { IsLearner: false } found)
-        {
-            throw new EtcdClusterException(EtcdError.EtcdMemberExists, added.Name, topology) { Subject = found };
-        }
-
-        if (now.Members.FirstOrDefault(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { Major: 3, Minor: < 4 }) is { } old)
-        {
-            throw new EtcdClusterException(EtcdError.EtcdLearnersUnknown, old.Name, old.Health!.Version) { Subject = old };
-        }
-
-        return Validated(cluster, topology with
-        {
-            ClusterId = now.ClusterId,
-            Members = isThere ? [.. topology.Members.Select(m => m.Name == added.Name ? added : m)] : [.. topology.Members, added],
-        });
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new AddMemberProcedure(context, NewMember) { Install = Install, CatchUpTimeout = TimeSpan.FromSeconds(CatchUpTimeoutSec) };
 }

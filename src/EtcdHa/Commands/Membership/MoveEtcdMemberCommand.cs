@@ -1,8 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
@@ -16,6 +15,8 @@ namespace EtcdHa.Commands;
 /// Move one member after the other: of a cluster whose addresses all changed at once none finds another.</para>
 /// <para>A member with a DNS name or an SSH target of its own keeps them. Where the CA's key is elsewhere, renew the certificates first:
 /// Update-EtcdCertificate -AddSan.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Another address for one member</summary>
@@ -23,7 +24,7 @@ namespace EtcdHa.Commands;
 /// <para>Asks first, and ends when the member serves there. The topology that comes back has the new address.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Move, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMembershipChange))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class MoveEtcdMemberCommand : MembershipCommand
 {
     /// <summary>The IPv4 or IPv6 address that the member's host has now, too.</summary>
@@ -37,45 +38,9 @@ public sealed class MoveEtcdMemberCommand : MembershipCommand
     private protected override string Activity => "Moving a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ChangeMember, members);
-    private protected override bool MayLoseQuorum => AllowQuorumLoss;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        EtcdMember member = OneOf(cluster);
-        EtcdMember moved = TopologyRules.ValidateMember(member with { Address = Address });
-        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken, moved);
-        EtcdQuorumMember found = Voter(cluster, now, member, moved);
-        EtcdTopology desired = Validated(cluster, now, member, moved);
-        (string oldUrl, string newUrl) = (member.ClientUrl(cluster.Topology), moved.ClientUrl(desired));
-        string servers = oldUrl == newUrl ? "" : $"; API servers that name {oldUrl} in --etcd-servers need {newUrl} there";
-        await using ClusterWork work = cluster.With(desired, moved.Name);
-        string effect = $"Move it from {member.Address} to {moved.Address}, with one restart{servers}{CaKeyEffect(desired, moved)}";
-        if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
-        {
-            string finish = $"Move-EtcdMember -Member {member} -Address {moved.Address}";
-            await ChangeAsync(work, desired, EtcdMembershipStatus.Moved, finish, MoveAsync, cancellationToken);
-        }
+    private protected override OperationSettings Limits => base.Limits with { MayLoseQuorum = AllowQuorumLoss };
 
-        async Task<ClusterView?> MoveAsync(ClusterMembership membership)
-        {
-            ClusterView? view;
-            if (oldUrl != newUrl && found.PeerUrls.Contains(moved.PeerUrl(desired)))
-            {
-                view = await membership.RestartAsync(found.Id!, cancellationToken);
-            }
-            else
-            {
-                EtcdTopology before = cluster.Topology.WithSans([member], [moved.Address]) with { ClusterId = now.ClusterId };
-                using CertificateRenewal certificates = work.Renewal(before, TimeSpan.FromSeconds(HealthTimeoutSec));
-                view = await membership.MoveAsync(found.Id!, before, certificates, cancellationToken);
-            }
-
-            if (view is not null && servers.Length > 0)
-            {
-                cluster.Pipeline.WriteWarning($"{member} serves clients at {newUrl} now{servers} (Update-EtcdExternalConfig).");
-            }
-
-            return view;
-        }
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new MoveMemberProcedure(context, MemberList.OneOf(context, members), Address) { Install = Install };
 }

@@ -1,10 +1,6 @@
-using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
@@ -24,6 +20,8 @@ namespace EtcdHa.Commands;
 /// touched.</para>
 /// <para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API
 /// servers learn of it by Update-EtcdExternalConfig.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>From five members to three</summary>
@@ -36,7 +34,7 @@ namespace EtcdHa.Commands;
 /// <para>Somebody added it by etcdctl; Get-EtcdMember showed it as NotInTopology.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMembershipChange))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class RemoveEtcdMemberCommand : MembershipCommand
 {
     /// <summary>ID, in hex, of a member that the topology does not have.</summary>
@@ -53,107 +51,7 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RemoveMember, members) { MayFinishUpgrade = FinishUpgrade };
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        if (MemberId is not null)
-        {
-            await RemoveOtherAsync(cluster, MemberId, cancellationToken);
-            return;
-        }
-
-        EtcdMember member = OneOf(cluster);
-        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken);
-        bool hasCaKey = cluster.Topology.HoldsCaKey(member);
-        EtcdTopology desired = cluster.Topology with
-        {
-            CaKeyHost = hasCaKey ? EtcdTopology.NoCaKeyHost : cluster.Topology.CaKeyHost,
-            ClusterId = now.ClusterId,
-            Members = [.. cluster.Topology.Members.Where(m => m.Name != member.Name)],
-        };
-        if (desired.Members.Count == 0)
-        {
-            throw new EtcdClusterException(EtcdError.EtcdMemberIsLast, member.Name) { Subject = member };
-        }
-
-        string stagedKey = new StagingFolder(cluster.StagingPath).CaKeyPath;
-        if (hasCaKey && !File.Exists(stagedKey))
-        {
-            throw new EtcdCertificateException(EtcdError.CaKeyOnlyOnMember, member.Name, stagedKey) { Subject = member };
-        }
-
-        string? id = Find(now, member)?.Id;
-        string effect =
-            $"Remove it from the cluster for good: {desired.Members.Count} members, quorum {(desired.Members.Count / 2) + 1}; API "
-            + $"servers must no longer name {member.ClientUrl(cluster.Topology)} in --etcd-servers"
-            + (hasCaKey ? "; no member has the CA key afterwards" : "");
-        if (!await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
-        {
-            return;
-        }
-
-        await using ClusterWork work = cluster.With(cluster.Topology with { ClusterId = now.ClusterId }, member.Name);
-        string finish = $"Remove-EtcdMember -Member {member}";
-        await ChangeAsync(work, desired, EtcdMembershipStatus.Left, finish, LeaveAsync, cancellationToken);
-
-        async Task<ClusterView?> LeaveAsync(ClusterMembership membership)
-        {
-            ClusterView view = await membership.RemoveGracefullyAsync(id ?? "", cancellationToken);
-            await membership.ClearHostAsync(isForGood: true, cancellationToken);
-            if (hasCaKey)
-            {
-                cluster.Pipeline.WriteWarning(
-                    $"{member} had the CA key, so the topology now has caKeyHost: none. The key is in {stagedKey}: keep a backup. "
-                    + $"The removed host still has a copy under {desired.CertificatesDirectory}*: delete that copy. To put the key on "
-                    + "another member, set caKeyHost and run Install-EtcdCluster.");
-            }
-
-            return view;
-        }
-    }
-
-    // The quorum is counted with it like with any other; whose its host is nobody told.
-    private async Task RemoveOtherAsync(ClusterWork cluster, string id, CancellationToken cancellationToken)
-    {
-        EtcdQuorum now = await ListAsync(cluster, cancellationToken);
-        EtcdQuorumMember other = now.Members.FirstOrDefault(m => m.Id == id)
-            ?? throw new EtcdClusterException(EtcdError.EtcdMemberIdUnknown, id) { Subject = now };
-
-        // After a move an old topology has its address no more. Of two that are one member's the first is it.
-        if (other.Member is { } own && now.Members.First(m => m.Member?.Name == own.Name) == other
-            && (ClusterView.Works(other) || Find(now, own) == other))
-        {
-            throw new EtcdClusterException(EtcdError.EtcdMemberIdInTopology, id, own) { Subject = own };
-        }
-
-        int voters = now.Voters - (other.IsLearner ? 0 : 1);
-        string effect = $"Remove it from the cluster for good: {voters} vote then, quorum {(voters / 2) + 1}; its host is left as it is";
-        if (!await cluster.Pipeline.ShouldProcessAsync($"{other.Name} ({string.Join(", ", other.PeerUrls)})", effect))
-        {
-            return;
-        }
-
-        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
-        QuorumGuard quorumGuard = cluster.Begin(ThisRun, settings).NewQuorumGuard();
-        await quorumGuard.LockAsync([], cancellationToken);
-        ClusterView view = await quorumGuard.ChangeMembersAsync(
-            new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, []) { OtherId = id }, cancellationToken);
-        await OperationRecord.EndAsync(cluster.Hosts, OperationKind.MemberChange, cancellationToken);
-        if (other.Name != id)
-        {
-            cluster.Pipeline.WriteWarning(
-                $"{other.Name} was removed, and its host was not touched. Take its manifest out there: the kubelet restarts it for ever.");
-        }
-
-        cluster.Pipeline.WriteObject(new EtcdMembershipChange
-        {
-            Topology = cluster.Topology,
-            Member = new EtcdMember(other.Name),
-            StagingPath = cluster.StagingPath,
-            Status = EtcdMembershipStatus.Left,
-            MemberId = id,
-            Voters = view.Quorum.Voters,
-            Serving = view.Quorum.Serving,
-            Duration = Elapsed,
-        });
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => MemberId is null
+        ? new RemoveMemberProcedure(context, MemberList.OneOf(context, members))
+        : new RemoveUnknownMemberProcedure(context, MemberId);
 }

@@ -1,10 +1,7 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
@@ -22,6 +19,8 @@ namespace EtcdHa.Commands;
 /// <para>With -Address it comes back on another host, with certificates for that address, which takes the CA's key. It is taken off its old
 /// host as by Remove-EtcdMember, if that can be reached. It keeps its name, its arguments, and a DNS name, which must lead to the new host.
 /// The result carries the new topology; API servers learn of it by Update-EtcdExternalConfig.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>A host was lost and set up anew</summary>
@@ -34,7 +33,7 @@ namespace EtcdHa.Commands;
 /// <para>The topology that comes back has the new address.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Repair, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMembershipChange))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class RepairEtcdMemberCommand : MembershipCommand
 {
     /// <summary>IPv4 or IPv6 address of another host, on which the member comes back.</summary>
@@ -65,124 +64,13 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RepairMember, members) { MayFinishUpgrade = FinishUpgrade };
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        EtcdMember member = OneOf(cluster);
-        EtcdMember repaired = Repaired(member);
-        bool isElsewhere = repaired.Address != member.Address;
-        EtcdQuorum now = await ObserveAsync(cluster, member, cancellationToken, repaired);
-        EtcdTopology before = cluster.Topology with { ClusterId = now.ClusterId };
-        EtcdTopology desired = repaired == member ? before : Validated(cluster, now, member, repaired);
-        (EtcdQuorumMember? old, EtcdQuorumMember? there) = (Find(now, member), Find(now, repaired));
-        if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.Name != there.Id)))
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new RepairMemberProcedure(context, MemberList.OneOf(context, members))
         {
-            throw MembersDiffer(cluster, now, $"{there.Name} is at {repaired.Address}");
-        }
-
-        bool hasOtherData = old is { Service: EtcdMemberService.Serving } && await HasOtherDataAsync(cluster, member, cancellationToken);
-        if (old is { Service: EtcdMemberService.Serving } && !hasOtherData)
-        {
-            throw new EtcdClusterException(EtcdError.EtcdMemberServes, member.Name) { Subject = old };
-        }
-
-        EtcdQuorumMember? found = old ?? there;
-        await using ClusterWork work = cluster.With(desired, member.Name);
-        await cluster.Guard!.CheckNewHostAsync(work.Hosts, repaired, cancellationToken);
-        string finish = $"Repair-EtcdMember -Member {member}{(isElsewhere ? $" -Address {repaired.Address}" : "")}";
-        string why = found is null ? "is no member of the cluster" : hasOtherData ? "its data is not the others'" : found.Reason;
-        string where = isElsewhere ? $" at {repaired.Address} ({work.Hosts.NameOf(repaired)})" : "";
-        string effect = $"Let it leave and join again{where} with the others' data; its own is moved aside ({why})"
-            + CaKeyEffect(desired, repaired);
-        if (await cluster.Pipeline.ShouldProcessAsync($"{member} ({cluster.Hosts.NameOf(member)})", effect))
-        {
-            await ChangeAsync(work, desired, EtcdMembershipStatus.Replaced, finish, ReplaceAsync, cancellationToken);
-        }
-
-        async Task<ClusterView?> ReplaceAsync(ClusterMembership membership)
-        {
-            // One that an earlier run has started has only to go on.
-            bool isStarted = there is not null && ClusterView.Works(there) && !hasOtherData;
-            ClusterView? view = isStarted || await RemoveOldMemberAsync(membership)
-                ? await membership.JoinAsync(TimeSpan.FromSeconds(CatchUpTimeoutSec), cancellationToken) : null;
-            if (view is not null && repaired.ClientUrl(desired) != member.ClientUrl(before))
-            {
-                cluster.Pipeline.WriteWarning(
-                    $"{member} serves clients at {repaired.ClientUrl(desired)} now: tell the API servers (Update-EtcdExternalConfig).");
-            }
-
-            return view;
-        }
-
-        async Task<bool> RemoveOldMemberAsync(ClusterMembership membership)
-        {
-            if (!await membership.PassesPreflightAsync(cancellationToken))
-            {
-                return false;
-            }
-
-            // Until the member votes again, one more loss may cost the quorum.
-            if (!SkipSnapshot)
-            {
-                await work.SaveFirstAsync(member, [member], cancellationToken);
-            }
-
-            if (isElsewhere)
-            {
-                // Nobody leaves who could not get certificates for the new address.
-                using StagingLock held = StagingLock.Take(cluster.StagingPath);
-                StagedCertificates certificates =
-                    new StagingFolder(cluster.StagingPath).Certificates(desired, repaired, DateTimeOffset.UtcNow);
-                certificates.RequireSigner();
-                await using ClusterWork left = cluster.With(before, member.Name);
-                await WorkAsync(left, finish, LeaveOldHostAsync);
-                await certificates.EnsureAsync(CertificateReplacement.Wrong, cancellationToken);
-            }
-            else
-            {
-                await LostMemberKeys.ReissueAsync(
-                    desired, repaired, work.StagingPath, work.Hosts, DateTimeOffset.UtcNow, cancellationToken);
-                await LeaveAsync(membership);
-            }
-
-            if (await membership.ClearHostAsync(isForGood: false, cancellationToken) is null)
-            {
-                work.Events.HostFailed(member, new EtcdClusterException(EtcdError.EtcdMemberNotCleared, member.Name) { Subject = member });
-                return false;
-            }
-
-            await membership.ClearCorruptAsync(cancellationToken);
-            return true;
-        }
-
-        Task LeaveAsync(ClusterMembership membership)
-            => found?.Id is { } id ? membership.RemoveAsync(id, onlyDead: !hasOtherData, cancellationToken) : Task.CompletedTask;
-
-        async Task<bool> LeaveOldHostAsync(ClusterMembership membership)
-        {
-            await LeaveAsync(membership);
-            await membership.ClearHostAsync(isForGood: true, cancellationToken);
-            if (before.HoldsCaKey(member))
-            {
-                cluster.Pipeline.WriteWarning($"The old host of {member} still has a copy of the CA key, in {before.CertificatesDirectory} "
-                    + "or in a renamed directory beside it. Delete the key before the host is reused.");
-            }
-
-            return true;
-        }
-    }
-
-    // An SSH target of its own would lead to the old host.
-    private EtcdMember Repaired(EtcdMember member)
-    {
-        string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;
-        EtcdSshTarget? own = address == member.Address || member.SshTarget is null ? member.SshTarget
-            : member.SshTarget with { HostName = address, HostKeyFingerprint = null };
-        return member with { Address = address, SshTarget = SshTarget ?? own };
-    }
-
-    private static async Task<bool> HasOtherDataAsync(ClusterWork cluster, EtcdMember member, CancellationToken cancellationToken)
-    {
-        return (await cluster.CompareDataAsync(cancellationToken))
-            .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Differs);
-    }
+            Address = Address,
+            SshTarget = SshTarget,
+            SkipSnapshot = SkipSnapshot,
+            Install = Install,
+            CatchUpTimeout = TimeSpan.FromSeconds(CatchUpTimeoutSec),
+        };
 }

@@ -1,9 +1,8 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
-using EtcdHa.Core.Staging;
-using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -24,6 +23,8 @@ namespace EtcdHa.Commands;
 /// hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers
 /// that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</para>
 /// <para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdClusterRestore.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>All hosts were lost and set up anew</summary>
@@ -38,13 +39,13 @@ namespace EtcdHa.Commands;
 [Cmdlet(
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfSnapshot)]
-[OutputType(typeof(EtcdClusterRestore))]
-public sealed class RestoreEtcdClusterCommand : PlanCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 {
     private const string OfSnapshot = "Snapshot";
     private const string OfMember = "FromMember";
 
-    private string _snapshotPath = "";
+    private string? _snapshotPath;
 
     /// <summary>The snapshot, a file on this machine.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), Alias("SnapshotPath"), ValidateNotNullOrEmpty]
@@ -87,78 +88,20 @@ public sealed class RestoreEtcdClusterCommand : PlanCommand
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()
-        => _snapshotPath = Snapshot.Length > 0 ? FilePaths.Existing(this, Snapshot, literal: true)[0] : "";
+        => _snapshotPath = Snapshot.Length > 0 ? FilePaths.Existing(this, Snapshot, literal: true)[0] : null;
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
-        EtcdTopology topology = cluster.Topology;
-        if (ClusterName != topology.ToString())
-        {
-            throw new EtcdClusterException(EtcdError.ClusterNameWrong, ClusterName, topology) { Subject = topology };
-        }
+    private protected override bool AllowsSomeMembers => false;
 
-        // API servers trust the CA that is there: another, made now, would leave them out.
-        new StagingFolder(cluster.StagingPath).Ca.Read(DateTimeOffset.UtcNow);
-        await using FileStream? file = _snapshotPath.Length > 0 ? File.OpenRead(_snapshotPath) : null;
-        RestoreSource source = file is null ? OfSurvivor(topology) : RestoreSource.Of(file, topology, AllowUnproven, cancellationToken);
-        if (!AllowUnproven)
-        {
-            StagedTopology.RefuseForeign(topology, cluster.StagingPath);
-        }
+    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
 
-        TimeSpan time = TimeSpan.FromSeconds(HealthTimeoutSec);
-        ClusterContext context = cluster.ContextFor(ThisRun.On(topology), new() { HealthTimeout = time });
-        PlanRequest request = cluster.Request(Settings) with
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RestoreProcedure(
+        context,
+        new(ClusterName)
         {
-            Topology = RecordedSettings.Apply(
-                StagedTopology.WithCaKeyHost(topology, StagedTopology.Find(cluster.StagingPath)), cluster.StagingPath),
-        };
-        await using RestoreApiServers apiServers = cluster.RestoreApiServers(request.Topology, context.Run, time);
-        var restore = new ClusterRestore(context, request, source, LostMember)
-        {
-            Staged = desired => cluster.FollowFile(desired, desired.Members[0]),
-            Verified = apiServers.RestartAsync,
-        };
-        string effect = await restore.ObserveAsync(cancellationToken);
-        await apiServers.InspectAsync(cancellationToken);
-        if (!await cluster.Pipeline.ShouldProcessAsync(topology.ToString(), effect + apiServers.Effect))
-        {
-            return;
-        }
-
-        try
-        {
-            if (await restore.RunAsync(AllowOldRevision, cancellationToken) is not { } restored)
-            {
-                context.Run.HasFailed = true;
-                return;
-            }
-
-            cluster.Pipeline.WriteObject(restored);
-        }
-        catch (EtcdClusterException e) when (e.Id == EtcdError.RestoreAlreadyFinished)
-        {
-            Report(cluster, apiServers);
-            throw;
-        }
-
-        Report(cluster, apiServers);
-    }
-
-    private static void Report(ClusterWork cluster, RestoreApiServers apiServers)
-    {
-        cluster.Pipeline.WriteWarning(apiServers.Advice);
-        if (apiServers.Failure is { } failure)
-        {
-            cluster.Pipeline.WriteError(ErrorRecords.From(failure, cluster.Topology));
-        }
-    }
-
-    private RestoreSource OfSurvivor(EtcdTopology topology)
-    {
-        EtcdMember member = topology.Members.FirstOrDefault(m => m.Name == FromMember)
-            ?? throw new EtcdTopologyException(EtcdError.MemberNotFound, FromMember, string.Join(", ", topology.Members));
-        return new(member.Name) { Survivor = member };
-    }
+            SnapshotPath = _snapshotPath,
+            Survivor = FromMember,
+            LostMembers = LostMember,
+            MayBeUnverified = AllowUnproven,
+            MayKeepRevision = AllowOldRevision,
+        });
 }

@@ -36,6 +36,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
             view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 
-        await cluster.WriteMembersAsync(view, Member is null ? null : cluster.Members, cancellationToken);
+        cluster.Pipeline.WriteObjects(
+            await cluster.Context.StatusOfAsync(view, Member is null ? null : cluster.Members, cancellationToken));
     }
 }

@@ -1,4 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Uninstall;
 
 namespace EtcdHa.Commands;
 
@@ -8,11 +10,13 @@ namespace EtcdHa.Commands;
 /// stamp in UTC, so that a member can be put together again. Naming some members only is an error: Uninstall-EtcdMember takes those off and
 /// looks after the quorum. What was half built is taken apart as far as it is there; a second run says Unchanged. The staging folder stays:
 /// Remove-EtcdStaging.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>End a cluster</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Uninstall-EtcdCluster</code>
-/// <para>Asks for each host, then takes all apart at the same time.</para>
+/// <para>Asks once, then takes all apart at the same time.</para>
 /// </example>
 /// <example>
 /// <summary>See what would be done</summary>
@@ -20,7 +24,7 @@ namespace EtcdHa.Commands;
 /// <para>Looks at the hosts and changes nothing.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Uninstall, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMemberRemoval))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class UninstallEtcdClusterCommand : UninstallCommand
 {
     private protected override string Activity => "Removing the cluster";
@@ -29,9 +33,8 @@ public sealed class UninstallEtcdClusterCommand : UninstallCommand
 
     // -Member is there because every step has it, and results of earlier steps bring their own: what means some members must not end in a
     // cluster without its quorum.
-    private protected override bool EndsCluster(ClusterWork cluster)
-    {
-        cluster.RequireAllMembers(MyInvocation.MyCommand.Name);
-        return true;
-    }
+    private protected override bool AllowsSomeMembers => false;
+
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new UninstallProcedure(context, members, endsCluster: true);
 }

@@ -1,4 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Uninstall;
 
 namespace EtcdHa.Commands;
 
@@ -15,6 +17,8 @@ namespace EtcdHa.Commands;
 /// this one as theirs: their cluster's size does not change by this.</para>
 /// <para>To put a member back, rename its data back first, then run Install-EtcdCluster: a member that its cluster knows does not start
 /// with an empty directory ("has already been bootstrapped" in etcd's log).</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Take one member off its host</summary>
@@ -27,7 +31,7 @@ namespace EtcdHa.Commands;
 /// <para>Looks at the hosts and changes nothing.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Uninstall, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdMemberRemoval))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class UninstallEtcdMemberCommand : UninstallCommand
 {
     private protected override string Activity => "Removing members";
@@ -42,5 +46,6 @@ public sealed class UninstallEtcdMemberCommand : UninstallCommand
         }
     }
 
-    private protected override bool EndsCluster(ClusterWork cluster) => false;
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new UninstallProcedure(context, members, endsCluster: false);
 }

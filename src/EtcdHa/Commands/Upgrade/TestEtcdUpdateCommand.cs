@@ -56,7 +56,7 @@ public sealed class TestEtcdUpdateCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        cluster.RequireAllMembers("Test-EtcdUpdate");
+        RequireAllMembers(cluster.Topology, cluster.Members);
         EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Topology.Members, cancellationToken);
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = Downgrade };

@@ -1,6 +1,6 @@
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Upgrade;
 
 namespace EtcdHa.Commands;
@@ -20,21 +20,23 @@ namespace EtcdHa.Commands;
 /// <para>With -Downgrade the version may be of the minor before, from etcd 3.6 on: after the snapshot etcd makes its data fit for it, and
 /// then members follow one after the other. Until the last one has it, Undo-EtcdUpdate takes that back.</para>
 /// <para>With -HoldLast one member keeps its version. As long as it does, Undo-EtcdUpdate can go back. The topology's file and the staging
-/// folder follow; the result is the record of each run, with the new topology.</para>
+/// folder follow; the result has the new topology.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdRun for each version.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>A new patch</summary>
-/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology | Select-Object -Last 1</code>
+/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology</code>
 /// <para>Asks once, and ends when all members run it. What follows must know the new version: so the new topology is kept.</para>
 /// </example>
 /// <example>
 /// <summary>A new minor, with time to think it over</summary>
-/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology | Select-Object -Last 1</code>
+/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology</code>
 /// <para>One member stays old. Run it again without -HoldLast to end the update, or Undo-EtcdUpdate to go back.</para>
 /// </example>
 /// <example>
 /// <summary>Back to the minor before</summary>
-/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade).Topology | Select-Object -Last 1</code>
+/// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade).Topology</code>
 /// <para>All members run etcd 3.6, and get 3.5 with the data they have.</para>
 /// </example>
 /// <example>
@@ -44,7 +46,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfKubernetes)]
-[OutputType(typeof(EtcdRun))]
+[OutputType(typeof(EtcdOperation))]
 public sealed class UpdateEtcdClusterCommand : UpgradeCommand
 {
     private const string OfKubernetes = "KubernetesVersion";
@@ -73,11 +75,6 @@ public sealed class UpdateEtcdClusterCommand : UpgradeCommand
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Upgrade, members);
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        cluster.RequireAllMembers("Update-EtcdCluster");
-        EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
-        ClusterView view = await ObserveAsync(cluster, cancellationToken);
-        await UpdateAsync(cluster, view, desired, HoldLast, Downgrade, cancellationToken);
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new UpgradeProcedure(
+        context, new(EtcdVersion, KubernetesVersion, new() { StaleData = StaleData }) { HoldLast = HoldLast, MayDowngrade = Downgrade });
 }

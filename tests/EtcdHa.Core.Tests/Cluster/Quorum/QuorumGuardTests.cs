@@ -329,9 +329,9 @@ public sealed class QuorumGuardTests
 
         var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, LongestSilence = TimeSpan.FromMilliseconds(50) };
         (List<string> done, Dictionary<string, string> failed) = ([], []);
-        var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId };
+        var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId, Detail = row => done.Add(((EtcdDefragmentation)row).Member.Name) };
         await new Defragmentation(cluster.Context(hosts, health).With(events), Guard(cluster, hosts, health), settings)
-            .RunAsync(cluster.Topology.Members, row => done.Add(row.Member.Name), Token);
+            .RunAsync(cluster.Topology.Members, Token);
         return (done, failed);
     }
 

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
@@ -192,10 +193,11 @@ public sealed class CertificateRenewalTests
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         await cluster.EndAuthorityAsync();
 
-        IReadOnlyList<EtcdAuthorityUpdate> rows = await cluster.RotateAsync();
+        EtcdOperation rotation = await cluster.RunAsync(context => new CaRotationProcedure(context, new()));
 
-        Assert.Empty(cluster.Failures);
-        Assert.Equal(3, rows.Count);
+        Assert.Empty(rotation.Errors);
+        EtcdAuthorityUpdate[] rows = [.. rotation.Details.Cast<EtcdAuthorityUpdate>()];
+        Assert.Equal(3, rows.Length);
         Assert.All(rows.SelectMany(row => row.Probes), probe => Assert.Equal(probe.IsStaying, probe.IsAccepted));
         await cluster.RequireHealthyAsync();
     }

@@ -37,16 +37,14 @@ public sealed class EtcdMaintenanceTests
             Assert.All(raised, alarm => Assert.NotNull(alarm.Member));
 
             var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
-            EtcdClusterException still = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, null, Token));
+            EtcdClusterException still = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, Token));
             Assert.Equal("EtcdStillFull", still.ErrorId);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
 
-            var defragmentation = new Defragmentation(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard, new() { Pause = TimeSpan.Zero });
-            List<EtcdDefragmentation> rows = [];
-            await alarms.ClearAsync(raised, token => alarms.MakeRoomAsync(2, defragmentation, rows.Add, token), Token);
+            EtcdOperation cleared = await cluster.RunAsync(context => new ClearAlarmsProcedure(context, keepRevisions: 2));
 
-            Assert.Empty(cluster.Failures);
-            Assert.Equal(3, rows.Count);
+            Assert.Empty(cleared.Errors);
+            Assert.Equal(3, cleared.Details.Count);
             Assert.Empty(await ListAsync(health, quorumGuard));
             ClusterView view = await quorumGuard.ObserveAsync(topology.Members, Token);
             Assert.All(topology.Members, m => Assert.InRange(Defragmentation.Of(view, m).SizeBefore, 1, Quota / 4));
@@ -63,9 +61,7 @@ public sealed class EtcdMaintenanceTests
         await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("/registry/pods/a", 10), Token);
-            var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
-            var defragmentation = new Defragmentation(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard, new() { Pause = TimeSpan.Zero });
-            EtcdClusterException? still = null;
+            EtcdOperationError? still = null;
             for ((int round, int count) = (0, 0); still is null; round++)
             {
                 Assert.True(round < 9, "It is never full.");
@@ -76,15 +72,7 @@ public sealed class EtcdMaintenanceTests
                         await health.CallAsync(topology, topology.Members[0], Put($"/registry/events/{count}", 125_000), Token);
                     }
                 });
-                try
-                {
-                    await alarms.ClearAsync(
-                        await ListAsync(health, quorumGuard), token => alarms.MakeRoomAsync(2, defragmentation, _ => { }, token), Token);
-                }
-                catch (EtcdClusterException e)
-                {
-                    still = e;
-                }
+                still = (await cluster.RunAsync(context => new ClearAlarmsProcedure(context, keepRevisions: 2))).Errors.SingleOrDefault();
             }
 
             Assert.Equal("EtcdStillFull", still.ErrorId);
@@ -116,7 +104,7 @@ public sealed class EtcdMaintenanceTests
             Assert.Equal([EtcdDataState.Same, EtcdDataState.Differs, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
 
             var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
-            EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, null, Token));
+            EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, Token));
             Assert.Equal("EtcdDataDiffers", refused.ErrorId);
             Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));

@@ -49,10 +49,8 @@ public sealed class ClusterMembershipTests
         await GiveDataAsync(cluster);
         others.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         await ClusterLock.AcquireAsync(others, cluster.Topology.Members, token);
-        ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
 
-        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(
-            () => membership.MoveAsync(EtcdIds.Hex(WalBytes.Ids.MemberId), cluster.Topology, certificates: null!, token));
+        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => OfFirst(cluster, hosts, new FakeHealth()).LockAsync(token));
 
         Assert.Equal("HostLocked", error.ErrorId);
     }
@@ -69,8 +67,7 @@ public sealed class ClusterMembershipTests
         cluster["infra2"].Install("bash", "exit 124");
         ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
 
-        Assert.Null(await membership.MoveAsync(
-            EtcdIds.Hex(WalBytes.Ids.MemberId), cluster.Topology, certificates: null!, TestContext.Current.CancellationToken));
+        await membership.RequireMovableAsync(EtcdIds.Hex(WalBytes.Ids.MemberId), TestContext.Current.CancellationToken);
 
         (EtcdMember peer, Exception error) = Assert.Single(cluster.Failures);
         Assert.Equal(("infra2", "HostNotFit"), (peer.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
@@ -87,7 +84,7 @@ public sealed class ClusterMembershipTests
         ClusterMembership membership = OfFirst(cluster, hosts, new FakeHealth { Change = change => Assert.Fail($"{change}") });
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
-            () => membership.JoinAsync(TimeSpan.Zero, TestContext.Current.CancellationToken));
+            () => membership.RequireSafeJoinAsync(TestContext.Current.CancellationToken));
 
         Assert.Equal("ForceNewClusterSet", error.ErrorId);
     }
@@ -105,11 +102,8 @@ public sealed class ClusterMembershipTests
 
     private static ClusterMembership OfFirst(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
     {
-        cluster.Chosen = [cluster.Member];
+        hosts.Begin(TestHost.RunOf("20261126T104227Z-00000003"));
         var settings = new OperationSettings { HealthTimeout = TimeSpan.FromSeconds(1) };
-        return new ClusterMembership(cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000003"), Settings = settings }, cluster.Request())
-        {
-            FinishCommand = "",
-        };
+        return new ClusterMembership(cluster.Context(hosts, health) with { Settings = settings }, cluster.Member, new());
     }
 }

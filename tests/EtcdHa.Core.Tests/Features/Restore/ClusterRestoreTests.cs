@@ -6,7 +6,6 @@ using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.Snapshots;
 using EtcdHa.Core.Tests.Engine;
-using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Spec.Topology;
 using EtcdHa.Core.Tests.Staging;
 
@@ -22,25 +21,20 @@ public sealed class ClusterRestoreTests
     public async Task Fault72_A_cluster_that_came_alive_while_the_question_was_open_is_not_ended()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
-        EtcdTopology topology = cluster.Topology;
-        await cluster.CareAsync(async (hosts, health, _, events) =>
+        int[] away = [1, 2];
+        foreach (int member in away)
         {
-            var context = new ClusterContext(topology, cluster.StagingPath, hosts, health)
-            {
-                Run = TestHost.RunOf("20261126T104227Z-00000002"),
-                Settings = new() { HealthTimeout = TimeSpan.FromSeconds(10) },
-                Events = events,
-            };
-            var restore = new ClusterRestore(
-                context, new PlanRequest(topology, topology.Members, cluster.StagingPath, new()), new("infra0") { Survivor = topology.Members[0] }, []);
-            int[] away = [1, 2];
-            foreach (int member in away)
-            {
-                cluster.Signal(member, "STOP");
-                Directory.Move(cluster[member]["/var/lib/etcd/member/wal"], cluster[member]["/var/lib/away"]);
-            }
+            cluster.Signal(member, "STOP");
+            Directory.Move(cluster[member]["/var/lib/etcd/member/wal"], cluster[member]["/var/lib/away"]);
+        }
 
-            Assert.Contains("infra0, infra1, infra2 from the data of infra0", await restore.ObserveAsync(Token), StringComparison.Ordinal);
+        // These hosts do not pass the preflight checks, so the test calls the checks and the first action itself.
+        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        {
+            var context = new ClusterContext(cluster.Topology, cluster.StagingPath, hosts, health) { Events = events };
+            await using var restore = new ClusterRestore(context, new($"{cluster.Topology}") { Survivor = "infra0" }, quorumGuard);
+            RestoreState shown = await restore.ObserveAsync(Token);
+            await restore.RequireQuorumLostAsync(shown, Token);
             foreach (int member in away)
             {
                 Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd/member/wal"]);
@@ -48,7 +42,7 @@ public sealed class ClusterRestoreTests
             }
 
             await cluster.RequireHealthyAsync();
-            EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => restore.RunAsync(mayKeepRevision: false, Token));
+            EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => restore.StopSurvivorAsync(shown, Token));
 
             Assert.Equal("EtcdStillServes", error.ErrorId);
             Assert.True(cluster.IsSameProcess(0));

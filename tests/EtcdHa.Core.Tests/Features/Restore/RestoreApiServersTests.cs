@@ -10,7 +10,7 @@ public sealed class RestoreApiServersTests
     {
         var topology = new EtcdTopology { KubernetesVersion = "v1.33.13", Members = [new("infra0", "10.0.0.6")], ControlPlane = [new("cp1")] };
         List<string> warnings = [];
-        await using var servers = new RestoreApiServers(
+        var servers = new RestoreApiServers(
             topology, (host, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, host), TimeSpan.Zero, new RunEvents { Warning = warnings.Add },
             TimeProvider.System);
 

@@ -7,13 +7,11 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.Snapshots;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
-using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Target;
 
@@ -42,9 +40,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
     private TestHost[] Hosts => [.. Cluster.Topology.Members.Select(m => Cluster[m.Name])];
 
-    private RestoreSource Survivor => new("infra0") { Survivor = Cluster.Member };
-
-    private string[] FailedMembers => [.. Cluster.Failures.Keys.Select(m => m.Name)];
+    private RestoreRequest Survivor => new($"{Cluster.Topology}") { Survivor = "infra0" };
 
     [Fact]
     public async Task D1_The_survivor_is_stopped_only_after_the_members_without_data_are_disabled()
@@ -52,21 +48,19 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await BuildAsync();
         Hosts[1].Install("mv", $"case $* in *{MemberSteps.ManifestPath}*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
 
-        Assert.Null(await RestoreAsync(Survivor));
+        Assert.Equal("disable-empty-members", FailedPhase(await RestoreAsync(Survivor)));
 
-        Assert.Equal(["infra1"], FailedMembers);
         Assert.True(HasManifest(Hosts[0]));
 
         // This run ends after the survivor was stopped. No host may have a manifest that bootstraps an empty cluster.
         Hosts[1].Uninstall("mv");
         Hosts[0].Write(RestoreFails, "");
-        Assert.Null(await RestoreAsync(Survivor));
+        Assert.Equal("build-data", FailedPhase(await RestoreAsync(Survivor)));
 
-        Assert.Equal(["infra0"], FailedMembers);
         Assert.DoesNotContain(Hosts, HasManifest);
 
         File.Delete(Hosts[0][RestoreFails]);
-        Assert.NotNull(await RestoreAsync(Survivor));
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
 
         Assert.All(Hosts, host => Assert.Equal(Snapshot[..^32], File.ReadAllBytes(host[HostDatabase.PathOf(Cluster.Topology)])));
         Assert.All(Hosts, host => Assert.Contains("--initial-cluster-state=existing", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
@@ -77,12 +71,11 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync(canRaiseRevision: false);
 
-        Assert.Null(await RestoreAsync(Survivor));
+        Assert.Equal(["RestoreKeepsRevision", "RestoreKeepsRevision"], (await RestoreAsync(Survivor)).ErrorIds());
 
-        Assert.Equal(["RestoreKeepsRevision", "RestoreKeepsRevision"], Cluster.Failures.Values.Select(e => ((EtcdHaException)e).ErrorId));
         Assert.All(Hosts, host => Assert.True(HasManifest(host)));
 
-        Assert.NotNull(await RestoreAsync(Survivor, mayKeepRevision: true));
+        Assert.Empty((await RestoreAsync(Survivor with { MayKeepRevision = true })).Errors);
 
         Assert.Contains(_warnings, warning => warning.Contains("Revisions", StringComparison.Ordinal));
         Assert.All(Hosts, host => Assert.DoesNotContain("--bump-revision", host.Read(RestoreLog), StringComparison.Ordinal));
@@ -92,15 +85,15 @@ public sealed class RestoreRunTests : IAsyncDisposable
     public async Task Faults73_74_An_interrupted_restore_resumes_with_the_same_token_and_disarms_the_alarm_of_the_snapshot()
     {
         await BuildAsync();
-        await using FileStream file = OpenSnapshot();
-        RestoreSource source = RestoreSource.Of(file, Cluster.Topology, mayBeUnproven: true, Token);
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+        RestoreRequest source = Survivor with { SnapshotPath = Cluster.StagingPath + ".db", MayBeUnverified = true };
         Hosts[1].Write(RestoreFails, "");
-        Assert.Null(await RestoreAsync(source));
+        Assert.Equal("build-data", FailedPhase(await RestoreAsync(source)));
         string first = Hosts[0].Read(RestoreLog);
         File.Delete(Hosts[1][RestoreFails]);
         _etcd.HasNoSpaceAlarm = true;
 
-        EtcdClusterRestore restored = Assert.IsType<EtcdClusterRestore>(await RestoreAsync(source));
+        EtcdClusterRestore restored = Assert.IsType<EtcdClusterRestore>(Assert.Single((await RestoreAsync(source)).Details));
 
         Assert.Equal(first, Hosts[0].Read(RestoreLog));
         Assert.NotEqual(Cluster.Topology.InitialClusterToken, restored.Topology.InitialClusterToken);
@@ -116,7 +109,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await BuildAsync();
         (_etcd.HasNoSpaceAlarm, _etcd.DbSize) = (true, EtcdQuota.Of(Cluster.Topology, Cluster.Member));
 
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => RestoreAsync(Survivor));
+        EtcdOperationError error = Assert.Single((await RestoreAsync(Survivor)).Errors);
 
         Assert.Equal(("RestoredWithoutSpace", true), (error.ErrorId, _etcd.HasNoSpaceAlarm));
         Assert.Equal(_etcd.Running!.ClusterId, StagedTopology.Read(Cluster.StagingPath).ClusterId);
@@ -127,12 +120,49 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost, Kubelet = new() { Settings = """{"maxPods":17}""" } });
         Cluster.Topology = Cluster.Topology with { BackupSchedule = new() };
+        StagedTopology.Write(Cluster.Topology, Cluster.StagingPath);
         File.Delete(Hosts[1][KubeletOptions.DefaultConfigPath]);
 
-        Assert.NotNull(await RestoreAsync(Survivor));
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
 
         Assert.All(Hosts, host => Assert.Equal((true, 1, false), (host.IsBackupTimerActive(), host.BackupsStarted(), File.Exists(host[CaKey]))));
         Assert.All(Hosts, host => Assert.Contains("maxPods: 17", host.Read(KubeletOptions.DefaultConfigPath), StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task U3_Certificates_for_another_address_are_reissued_or_refused_before_a_host_is_changed(bool hasCaKey)
+    {
+        await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost });
+        var folder = new StagingFolder(Cluster.StagingPath);
+        EtcdMember replaced = Cluster.Topology.Members[1];
+        await folder.Certificates(Cluster.Topology, replaced with { Address = "10.0.0.99" }, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.All, Token);
+        if (!hasCaKey)
+        {
+            File.Delete(folder.CaKeyPath);
+        }
+
+        EtcdOperation restore = await RestoreAsync(Survivor);
+
+        Assert.Equal(hasCaKey ? [] : ["CertificateAuthorityKeyMissing"], restore.ErrorIds());
+        Assert.Equal(hasCaKey ? EtcdRunOutcome.Completed : EtcdRunOutcome.Refused, restore.Outcome);
+        Assert.Equal(hasCaKey, folder.Certificates(Cluster.Topology, replaced, DateTimeOffset.UtcNow).AreValid);
+        Assert.All(Hosts, host => Assert.Equal((true, hasCaKey), (HasManifest(host), File.Exists(host[RestoreLog]))));
+    }
+
+    [Fact]
+    public async Task U3_A_host_with_another_CA_is_refused_before_a_host_is_changed()
+    {
+        await BuildAsync();
+        var other = new StagingFolder(Cluster.StagingPath + "-other");
+        await other.Ca.EnsureAsync(Cluster.Topology, DateTimeOffset.UtcNow, Token);
+        Hosts[1].Write("/etc/kubernetes/pki/etcd/ca.crt", File.ReadAllText(other.CaCertificatePath), "644");
+
+        EtcdOperation restore = await RestoreAsync(Survivor);
+
+        Assert.Equal(EtcdRunOutcome.Refused, restore.Outcome);
+        Assert.Contains("HostAuthorityDiffers", restore.ErrorIds());
     }
 
     [Theory]
@@ -150,7 +180,10 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Array.ForEach(unreachable.Split(' '), member => Cluster[member].Install("sudo", "exit 1"));
         await using EtcdClusterClient health = Health(Cluster.Hosts);
 
-        Exception? error = await Record.ExceptionAsync(() => Restore(Survivor, Cluster.Hosts, health, lost.Split(' ')).ObserveAsync(Token));
+        ClusterContext context = Cluster.Context(health: health);
+        await using var restore = new ClusterRestore(context, Survivor with { LostMembers = lost.Split(' ') }, context.NewQuorumGuard());
+
+        Exception? error = await Record.ExceptionAsync(() => restore.ObserveAsync(Token));
 
         Assert.Equal(expected, error is null ? null : Assert.IsType<EtcdClusterException>(error).ErrorId);
     }
@@ -163,11 +196,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
     private static bool HasManifest(TestHost host) => File.Exists(host[MemberSteps.ManifestPath]);
 
-    private FileStream OpenSnapshot()
-    {
-        File.WriteAllBytes(Cluster.StagingPath + ".db", Snapshot);
-        return File.OpenRead(Cluster.StagingPath + ".db");
-    }
+    private static string FailedPhase(EtcdOperation restore) => restore.Phases.Single(phase => phase.Outcome == EtcdPhaseOutcome.Failed).Id;
 
     private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true)
     {
@@ -224,14 +253,26 @@ public sealed class RestoreRunTests : IAsyncDisposable
             """);
     }
 
-    private async Task<EtcdClusterRestore?> RestoreAsync(RestoreSource source, bool mayKeepRevision = false)
+    private async Task<EtcdOperation> RestoreAsync(RestoreRequest request)
     {
-        Cluster.Failures.Clear();
         await using ClusterHosts hosts = Cluster.Connections();
         await using EtcdClusterClient health = Health(hosts);
-        EtcdClusterRestore? result = await Restore(source, hosts, health, lost: []).RunAsync(mayKeepRevision, Token);
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', Cluster.Failures.Values.Select(error => error.Message)));
-        return result;
+        ClusterContext context = Cluster.Context(hosts, health) with
+        {
+            Settings = new() { StabilityPeriod = TimeSpan.Zero },
+            Events = new() { Warning = _warnings.Enqueue, PhaseEnded = WriteLogs },
+        };
+        return await context.RunAsync(run => new RestoreProcedure(run, request));
+    }
+
+    // The fake etcdutl cannot compute the new IDs, so the logs are written just before the members start.
+    private void WriteLogs(PhaseProgress ended)
+    {
+        if (ended.Phase.Id == "update-topology")
+        {
+            EtcdTopology restored = _etcd.Running = StagedTopology.Read(Cluster.StagingPath);
+            restored.Members.ToList().ForEach(member => Cluster[member.Name].WriteWal(restored, member));
+        }
     }
 
     private EtcdClusterClient Health(ClusterHosts hosts) => new(
@@ -239,31 +280,4 @@ public sealed class RestoreRunTests : IAsyncDisposable
         hosts,
         Cluster.StagingPath,
         HangGuard.Limit);
-
-    private ClusterRestore Restore(RestoreSource source, ClusterHosts hosts, EtcdClusterClient health, string[] lost) => new(
-        Cluster.Context(hosts, health) with
-        {
-            Run = new HostRun(RunIdentity.OfThisProcess("Restore-EtcdCluster", DateTimeOffset.UtcNow).On(Cluster.Topology), OperationLog.Silent),
-            Settings = new() { StabilityPeriod = TimeSpan.Zero },
-            Events = new() { HostFailed = Fail, Warning = _warnings.Enqueue },
-        },
-        Cluster.Request(),
-        source,
-        lost)
-    {
-        // The fake etcdutl cannot compute the new IDs, so the logs are written just before the members start.
-        Staged = restored =>
-        {
-            _etcd.Running = restored;
-            restored.Members.ToList().ForEach(member => Cluster[member.Name].WriteWal(restored, member));
-        },
-    };
-
-    private void Fail(EtcdMember member, Exception error)
-    {
-        lock (Cluster.Failures)
-        {
-            Cluster.Failures[member] = error;
-        }
-    }
 }

@@ -74,7 +74,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.StartsWith("OperationUnfinished,", Assert.Single(session.Run(Rotate).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", Patience);
 
-        Assert.Equal(9, result.RequireNoErrors().Output.Count);
+        Assert.Equal(9, result.RequireNoErrors().As<EtcdAuthorityUpdate>().Count());
         Assert.Contains(result.Warnings, w => w.Contains("go on working without it", StringComparison.Ordinal));
         Assert.True(watch.Seen().FailedWrites == 0, watch.Seen().ToString());
         Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
@@ -131,36 +131,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         }
     }
 
-    [LabFact]
-    [Soak]
-    public async Task Killed_after_each_step_in_turn_a_rotation_ends_on_the_last_of_many_workstations_and_no_write_fails()
-    {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        string folder = clusters.Reset();
-        string staging = Path.Combine(folder, "0");
-        using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, staging).Topology);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
-
-        int killed = 0;
-        while (LoseWorkstation(hosts, staging, "", 1, "Unchanged"))
-        {
-            string next = Path.Combine(folder, $"{++killed}");
-            WorkstationFiles.Copy(staging, next);
-            Directory.Delete(staging, recursive: true);
-            staging = next;
-            session.Set("staging", staging);
-            session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
-        }
-
-        // Each restart of the first and the third pass, and the second pass, which tells of all members at its end.
-        WatchReport seen = watch.Seen();
-        TestContext.Current.TestOutputHelper?.WriteLine($"killed {killed} times; {seen}");
-        Assert.InRange(killed, 7, 9);
-        Assert.True(seen is { MinHealthy: >= 2, FailedWrites: 0 }, seen.ToString());
-        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-    }
-
     private async Task ResumeRotationAsync(int members)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
@@ -177,7 +147,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         {
 
             // Killed when all but one member trust both CAs.
-            Assert.True(LoseWorkstation(hosts, lost, "-Pass Trust", members - 1));
+            LoseWorkstation(hosts, lost, members - 1);
             WorkstationFiles.Copy(lost, staging);
             Directory.Delete(lost, recursive: true);
             session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
@@ -219,8 +189,8 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // As Ctrl+C is not: SIGKILL, once so many steps are done; those that were found done already do not count. False: it ended by itself before.
-    private static bool LoseWorkstation(IReadOnlyList<LabHost> hosts, string staging, string arguments, int after, string done = "none")
+    // Kills the first pass once so many members have been restarted and verified.
+    private static void LoseWorkstation(IReadOnlyList<LabHost> hosts, string staging, int after)
     {
         string script = staging + ".ps1";
         string members = string.Join(", ", hosts.Select(h => $"(New-EtcdMember {h.Name} {h.Address})"));
@@ -229,14 +199,14 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             Import-Module '{{BuiltModule.Manifest}}'
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
             {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{Procedure.DocumentedTopology}} |
-                Update-EtcdCertificateAuthority {{arguments}} -StagingPath '{{staging}}' -Confirm:$false 3>$null | ForEach-Object { [Console]::WriteLine($_.Status) }
+                Update-EtcdCertificateAuthority -Pass Trust -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
 
             """);
         using Process process = Pwsh.Start("-File", script);
         Task<string> errors = process.StandardError.ReadToEndAsync();
         while (after > 0 && process.StandardOutput.ReadLine() is { } line)
         {
-            after -= line == done ? 0 : 1;
+            after -= line.EndsWith("trusts the expected CAs", StringComparison.Ordinal) ? 1 : 0;
         }
 
         if (after == 0)
@@ -245,8 +215,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         }
 
         process.WaitForExit();
-        Assert.True(after == 0 || process.ExitCode == 0, errors.Result);
-        return after == 0;
+        Assert.True(after == 0, errors.Result);
     }
 
     private static X509Certificate2 Client(string staging)

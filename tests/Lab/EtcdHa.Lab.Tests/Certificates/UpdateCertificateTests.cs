@@ -76,8 +76,8 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         {
             ScriptResult result = Run(Update);
             Assert.Equal(
-                ["CertificateNotServed", "MemberNotDisturbed", "MemberNotDisturbed"], result.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]));
-            Assert.Empty(result.Output);
+                ["CertificateNotServed", "MemberNotDisturbed", "MemberNotDisturbed"], result.ErrorIds);
+            Assert.Empty(result.As<EtcdCertificateRenewal>());
         }
 
         Assert.Equal(others, Others());
@@ -161,7 +161,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         ScriptResult result = Run(Update + $" -Member {Hosts[2].Name} -Name apiserver-etcd-client").RequireNoErrors();
 
-        object[] rows = [.. result.Output.Select(o => o.BaseObject)];
+        object[] rows = [.. result.As<object>()];
         EtcdCertificateRenewal[] renewed = [.. rows.OfType<EtcdCertificateRenewal>()];
         Assert.Equal(2, renewed.Length);
         Assert.Equal((renewed[0].OldSerialNumber, renewed[0].SerialNumber), (renewed[1].OldSerialNumber, renewed[1].SerialNumber));

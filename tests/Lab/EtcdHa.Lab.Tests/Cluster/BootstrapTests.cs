@@ -125,7 +125,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
         // Without a quorum the restart is allowed after 30 seconds.
         ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeoutSec 60");
 
-        Assert.Empty(restart.Output);
+        Assert.Empty(restart.As<EtcdMemberRestart>());
         Assert.StartsWith("EtcdNotBack,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 

@@ -35,10 +35,10 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         Assert.StartsWith($"Warning {target} {target} ", findings[0], StringComparison.Ordinal);
 
         ScriptResult renewed = Run(Renew).RequireNoErrors();
-        Assert.Equal([target], renewed.Output.Select(o => o.BaseObject).OfType<EtcdCertificateRenewal>().Select(r => r.HostName));
+        Assert.Equal([target], renewed.As<object>().OfType<EtcdCertificateRenewal>().Select(r => r.HostName));
         Assert.Equal([true], Run<bool>(Quiet));
         Assert.Equal(EtcdClusterState.Ok, Status().State);
-        Assert.Empty(Run(Renew).RequireNoErrors().Output);
+        Assert.Equal(EtcdRunOutcome.Unchanged, Run<EtcdOperation>(Renew).Single().Outcome);
         Assert.Equal(EtcdChange.Unchanged, Run<EtcdClientFiles>("$topology | Copy-EtcdClientFiles -StagingPath $staging").Single().Status);
 
         using (Faults.WithoutSsh(controlPlane))

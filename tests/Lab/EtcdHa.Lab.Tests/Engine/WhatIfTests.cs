@@ -30,10 +30,8 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Copy-EtcdClientFiles"] = "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDirectory /etc/control-plane -WhatIf",
         ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -Force -WhatIf",
         ["Copy-EtcdSnapshot"] = "$topology | Copy-EtcdSnapshot \"$work/backups\" -StagingPath $staging -WhatIf",
-        ["Add-EtcdMember"] = "$topology | Add-EtcdMember \"infra9=$($topology.Members[0].Address -replace '\\d+$', '99')\" -StagingPath $staging -WhatIf",
         ["Remove-EtcdMember"] = "$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
         ["Rename-EtcdMember"] = "$topology | Rename-EtcdMember -Member infra2 -NewName etcd-c -StagingPath $staging -WhatIf",
-        ["Move-EtcdMember"] = "$topology | Move-EtcdMember -Member infra2 -Address ($topology.Members[0].Address -replace '\\d+$', '98') -StagingPath $staging -WhatIf",
         ["Move-EtcdLeader"] = "$topology | Move-EtcdLeader -StagingPath $staging -WhatIf",
         ["Optimize-EtcdDatabase"] = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -StagingPath $staging -WhatIf",
         ["Register-EtcdBackupSchedule"] = "$topology | Register-EtcdBackupSchedule -StagingPath $staging -WhatIf",
@@ -74,7 +72,8 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
 
         // Where all members serve there is nothing to repair, restore or start and no alarm, with one version nothing to go back to, without an API server none to
         // update: that is asked where there is (MembershipTests, MemberTests, RestoreTests, UpdateTests, ExternalConfigTests).
-        string[] elsewhere = ["Clear-EtcdAlarm", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Undo-EtcdUpdate", "Update-EtcdExternalConfig"];
+        // -WhatIf checks the host of a new member and the new address of a member that moves (MembershipTests).
+        string[] elsewhere = ["Add-EtcdMember", "Move-EtcdMember", "Clear-EtcdAlarm", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Undo-EtcdUpdate", "Update-EtcdExternalConfig"];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 
         // What an interrupted run left is cleaned up by the next one that changes something, or would: not by one that only says what it would do.

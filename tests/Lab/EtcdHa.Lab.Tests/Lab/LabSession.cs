@@ -21,7 +21,7 @@ internal sealed class LabSession : IDisposable
     {
         object? value = _session.Runspace.SessionStateProxy.GetVariable(name);
         IEnumerable items = value is IEnumerable and not string ? (IEnumerable)value : new[] { value };
-        return [.. items.Cast<object?>().Where(o => o is not null).Select(o => o is PSObject shell ? shell.BaseObject : o).Cast<T>()];
+        return [.. ScriptResult.Rows<T>(items.Cast<object?>().Where(o => o is not null).Select(o => o is PSObject shell ? shell.BaseObject : o))];
     }
 
     /// <summary>Runs a script; it is stopped when the time is over.</summary>

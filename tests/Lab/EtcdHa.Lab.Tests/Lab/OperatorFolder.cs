@@ -74,8 +74,7 @@ internal sealed class OperatorFolder : IDisposable
     /// <param name="condition">A shell command that succeeds when the moment has come.</param>
     public void RunAndKill(string script, LabHost host, string condition)
     {
-        File.WriteAllText(Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{Prologue}\n{script}");
-        using Process process = Pwsh.Start("-File", Path + ".ps1");
+        using Process process = Start(script);
         try
         {
             host.Root($"for try in $(seq 3600); do if {condition}; then exit 0; fi; sleep 0.05; done; exit 1", timeoutSec: 240);
@@ -85,6 +84,13 @@ internal sealed class OperatorFolder : IDisposable
             process.Kill();
             process.WaitForExit();
         }
+    }
+
+    /// <summary>Starts a script in a process of its own.</summary>
+    public Process Start(string script)
+    {
+        File.WriteAllText(Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{Prologue}\n{script}");
+        return Pwsh.Start("-File", Path + ".ps1");
     }
 
     public void RequireNoDrift() => Assert.Empty(Succeed("T | Compare-EtcdCluster").Output);

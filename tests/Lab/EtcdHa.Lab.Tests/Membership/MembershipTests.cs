@@ -18,6 +18,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session = Begin(hosts.Take(3), out string staging);
         await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[1], hosts[2]], staging);
 
+        RequireWhatIf(session, $"Add-EtcdMember infra3={hosts[3].Address}", "promote-learner", hosts);
         EtcdMembershipChange joined = Change(session, $"Add-EtcdMember infra3={hosts[3].Address}");
         hosts[0].Root("pid=$(pgrep -x etcd); setsid -f tail -n +1 -f --pid=$pid $(ls -t /var/log/pods/*/etcd/*.log | head -n 1) > /run/etcd.log 2>&1");
         EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member infra0");
@@ -167,6 +168,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         }
 
         Assert.Contains(hosts[1].Address, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
+        RequireWhatIf(session, $"Move-EtcdMember -Member infra1 -Address {Address}", "update-peer-url", hosts);
         EtcdMembershipChange moved = Change(session, $"Move-EtcdMember -Member infra1 -Address {Address}");
         Assert.Equal((EtcdMembershipStatus.Moved, id, 3), (moved.Status, moved.MemberId, moved.Serving));
         Assert.Empty(hosts[1].Root($"ss -ltn | grep -F {hosts[1].Address}:23 || true"));
@@ -376,6 +378,14 @@ public sealed class MembershipTests(OwnClusters clusters)
 
     // systemd still reports the unit as running.
     private static IDisposable SuspendKubelet(LabHost host) => host.Plant($"kill -STOP {KubeletPid}", $"kill -CONT {KubeletPid}");
+
+    private static void RequireWhatIf(LabSession session, string command, string phase, IReadOnlyList<LabHost> hosts)
+    {
+        string[] before = [.. hosts.Select(host => host.Fingerprint())];
+        Assert.Empty(session.Run($"$topology | {command} -StagingPath $staging -WhatIf").RequireNoErrors().Output);
+        Assert.Contains(phase, session.HostLines[^1], StringComparison.Ordinal);
+        Assert.Equal(before, hosts.Select(host => host.Fingerprint()));
+    }
 
     private static string Id(LabSession session, string member)
         => session.Run($"($topology | Get-EtcdQuorum -StagingPath $staging).Members | Where-Object Name -EQ {member} | ForEach-Object Id").RequireNoErrors().Text();

@@ -125,7 +125,7 @@ public sealed class UpdateTests(OwnClusters clusters)
 
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeoutSec 20 -Confirm:$false";
         ScriptResult paused = session.Run(Command, Patience);
-        Assert.Equal(["EtcdOldManifestBack", "EtcdUpdatePaused"], paused.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]));
+        Assert.Equal(["EtcdOldManifestBack", "EtcdUpdatePaused"], paused.ErrorIds);
         Assert.Equal(EtcdRunOutcome.Partial, paused.As<EtcdRun>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
 
@@ -172,7 +172,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         using IDisposable third = hosts[2].Plant(tag, "podman untag " + string.Join(' ', tags));
 
         ScriptResult result = session.Run("$topology | Update-EtcdCluster -EtcdVersion 3.6.14 -StagingPath $staging -Confirm:$false", Patience);
-        string[] errors = [.. result.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0])];
+        string[] errors = [.. result.ErrorIds];
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', result.Errors) + '\n' + string.Join('\n', result.Warnings) + '\n' + watch.Seen());
         Assert.Equal(isThere ? "EtcdV2StoreInUse" : "EtcdUpgradeSkips", errors[0]);
         Assert.Equal("EtcdUpdatePaused", errors[^1]);
@@ -190,7 +190,7 @@ public sealed class UpdateTests(OwnClusters clusters)
     // The last run's topology is gone on with.
     private static IReadOnlyList<EtcdRun> Update(LabSession session, string command)
     {
-        ScriptResult result = session.Run($"$runs = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = @($runs)[-1].Topology; $runs", Patience);
+        ScriptResult result = session.Run($"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", Patience);
         return [.. result.RequireNoErrors().As<EtcdRun>()];
     }
 

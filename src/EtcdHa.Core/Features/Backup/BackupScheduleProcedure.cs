@@ -1,0 +1,44 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Installs or removes the hosts' backup timers.</summary>
+/// <param name="schedule">Null removes the timers.</param>
+internal sealed class BackupScheduleProcedure(
+    ClusterContext context, IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings? schedule)
+    : Procedure(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
+    {
+        var backups = new BackupSchedule(Context);
+        string files = string.Join(", ", BackupUnits.Paths);
+        Phase change = schedule is null
+            ? new("remove-timers", "Remove the timers. The backups stay")
+            {
+                Pending = [.. Change.On(members, $"delete {files}"), .. Change.OnWorkstation("update the topology")],
+                Apply = token => ReportAsync(backups.UnregisterAsync(members, token), token),
+            }
+            : new("install-timers", "Install the timers, and take a backup on each host that changed")
+            {
+                Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(members, $"if they differ, write {files}")],
+                Apply = token => ReportAsync(backups.RegisterAsync(members, schedule, token), token),
+            };
+        string summary = schedule is null ? $"Stop the scheduled backups of {Topology}"
+            : $"Back up {Topology} every {GoDuration.Format(schedule.Interval)} with a systemd timer, and keep the last "
+                + $"{schedule.KeepLast}";
+
+        // No member is disrupted, so the hosts that can be reached need not be a majority.
+        return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
+    }
+
+    private async Task ReportAsync(Task<EtcdTopology> change, CancellationToken cancellationToken)
+    {
+        Topology = await change;
+        EtcdBackupSchedule status = await BackupSchedule.ObserveAsync(Topology, Context.Hosts, Context.Clock, cancellationToken);
+        Context.Events.Detail(status with { StagingPath = Context.StagingPath });
+    }
+}

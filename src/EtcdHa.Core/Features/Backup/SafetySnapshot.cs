@@ -1,0 +1,52 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>The snapshot that a procedure saves in the staging folder before a risky change.</summary>
+internal static class SafetySnapshot
+{
+    /// <param name="apply">Calls <see cref="SaveAsync"/> or <see cref="SaveOrRefuseAsync"/>.</param>
+    public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
+    {
+        Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} are kept"),
+        Apply = apply,
+    };
+
+    /// <param name="without">A member whose data must not be taken; null if any member will do.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
+    public static async Task SaveAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
+        EtcdMember source = rows.Where(r => r.Member!.Name != without?.Name).MaxBy(r => (r.HasQuorum == true, r.IsLeader == true))!.Member!;
+        SafetySnapshots snapshots = context.Staging.Snapshots;
+        string path = snapshots.Prepare(context.Clock.GetUtcNow());
+        context.Events.Progress(source, "Saving a snapshot");
+        EtcdSnapshot saved = await SnapshotDownload.SaveAsync(context.Etcd, context.Topology, source, path, null, cancellationToken);
+        if (saved.Findings is [{ } damage, ..])
+        {
+            File.Delete(path);
+            throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
+        }
+
+        context.Events.Verbose($"{source}'s data is saved as {path}.");
+        foreach (string old in snapshots.Prune(path))
+        {
+            context.Events.Verbose($"{old}: {EtcdChange.Removed}");
+        }
+    }
+
+    /// <summary>As <see cref="SaveAsync"/>, with an error that recommends -SkipSnapshot.</summary>
+    /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
+    public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SaveAsync(context, without, cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            throw new EtcdClusterException(e, EtcdError.EtcdNotSaved, without ?? (object)context.Topology, e.Message);
+        }
+    }
+}

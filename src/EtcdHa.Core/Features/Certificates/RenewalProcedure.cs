@@ -1,0 +1,175 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Certificates;
+
+/// <summary>What the operator asked of a renewal.</summary>
+/// <param name="Names">kubeadm's base names of the certificates.</param>
+internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOnlyCollection<string> Names)
+{
+    /// <summary>Renews only certificates that are invalid or expire within this time; null renews all.</summary>
+    public TimeSpan? Within { get; init; }
+
+    public IReadOnlyList<string> AddedSans { get; init; } = [];
+
+    /// <summary>Null keeps the topology's.</summary>
+    public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
+
+    public bool ChangesTopology => KeyAlgorithm is not null || AddedSans.Count > 0;
+
+    public EtcdMember[] MembersOf(EtcdTopology topology) => [.. topology.Members.Where(m => Members.Any(chosen => chosen.Name == m.Name))];
+
+    /// <summary>A topology with the key algorithm and the SANs of this request.</summary>
+    public EtcdTopology ApplyTo(EtcdTopology topology)
+    {
+        topology = KeyAlgorithm is { } algorithm ? topology.WithKeyAlgorithm(algorithm) : topology;
+        return AddedSans.Count == 0 ? topology : topology.WithSans(MembersOf(topology), [.. AddedSans]);
+    }
+}
+
+/// <param name="Members">The members that have certificates to renew.</param>
+/// <param name="ControlPlane">The control plane hosts whose client certificate is to be renewed.</param>
+/// <param name="LeftOut">The control plane hosts that could not be inspected.</param>
+internal sealed record RenewalState(
+    IReadOnlyList<MemberRenewal> Members, IReadOnlyList<ControlPlaneHost> ControlPlane, IReadOnlyList<Failure> LeftOut);
+
+/// <summary>Renews the leaf certificates of a running cluster and of its API servers, without a restart.</summary>
+internal sealed class RenewalProcedure : Procedure<RenewalState>
+{
+    private const string ClientName = KubeadmCertificates.ApiServerClientName;
+
+    private readonly RenewalRequest _request;
+    private readonly EtcdTopology _desired;
+    private readonly CertificateRenewal _renewal;
+    private readonly ControlPlaneHosts _controlPlane;
+
+    /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmOfAll</c>.</exception>
+    public RenewalProcedure(ClusterContext context, RenewalRequest request)
+        : base(context)
+    {
+        bool isAll = request.Members.Count == Topology.Members.Count && request.Within is null
+            && !KubeadmCertificates.LeafNames.Except(request.Names).Any();
+        if (request.KeyAlgorithm is { } algorithm && !isAll)
+        {
+            throw new EtcdTopologyException(EtcdError.KeyAlgorithmOfAll, algorithm.KubeadmName()) { Subject = algorithm };
+        }
+
+        (_request, _desired) = (request, request.ApplyTo(Topology));
+        _renewal = new(context.With(_desired)) { IsTopologyNew = request.ChangesTopology };
+        _controlPlane = new(context.With(_desired), request.MembersOf(_desired)[0]);
+    }
+
+    protected override ValueTask CloseAsync()
+    {
+        _renewal.Dispose();
+        return _controlPlane.DisposeAsync();
+    }
+
+    protected override ProcedurePlan Plan(RenewalState state)
+    {
+        MemberRenewal[] requested = [.. state.Members.Where(m => m.Source == RenewalSource.Requests)];
+        MemberRenewal[] signed = [.. state.Members.Except(requested)];
+        return new($"Renew certificates of {Topology} without a restart",
+        [
+            // The next renewal follows the topology, so it would drop SANs and a key algorithm that are not recorded there.
+            new Phase("update-topology", "Record the new SANs and key algorithm")
+            {
+                Pending =
+                [
+                    .. Change.OnWorkstation("update the topology"),
+                    .. Change.On(signed.Select(m => m.Member), $"update {MemberSteps.KubeadmConfigPath} in the next phase"),
+                ],
+                Apply = _ => RecordAsync(),
+            }.When(_request.ChangesTopology && state.Members.Count + state.ControlPlane.Count > 0),
+            new("create-requests", "Create keys and signing requests for the external CA")
+            {
+                Pending = [.. requested.SelectMany(m => Change.OnWorkstation($"create requests for {m.Member}: {Names(m)}"))],
+                Apply = token => RequestAsync(requested, token),
+            },
+            new("renew-members", "Renew one member at a time, and verify that it serves the new certificates")
+            {
+                Pending = [.. signed.SelectMany(m => Change.On(m.Member, $"replace {Names(m)} in {Topology.CertificatesDirectory}"))],
+                Apply = token => _renewal.RenewAllAsync(signed, Context.Events.Detail, token),
+            },
+            new Phase("renew-control-plane", "Renew the API servers' client certificate, and query every member with it")
+            {
+                Pending = Change.OnHosts(
+                    state.ControlPlane.Select(h => h.Name), $"replace {ClientName} in {Topology.ControlPlaneCertificatesDirectory}"),
+                Apply = token => RenewControlPlaneAsync(state.ControlPlane, token),
+            }.When(requested.Length == 0),
+        ])
+        {
+            LeftOut = state.LeftOut,
+            Lock = signed.Length > 0 ? null : ProcedurePlan.NoHosts,
+        };
+
+        static string Names(MemberRenewal member) => string.Join(", ", member.Names);
+    }
+
+    protected override async Task<RenewalState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<MemberRenewal> found =
+            await _renewal.ObserveAsync(_request.MembersOf(_desired), _request.Names, _request.Within, cancellationToken);
+        (List<ControlPlaneHost> due, List<Failure> leftOut) = ([], []);
+        bool withClients = _request.Names.Contains(ClientName, StringComparer.OrdinalIgnoreCase);
+        if (withClients && _desired.ControlPlaneHosts().Count == 0)
+        {
+            Context.Events.Warning(ControlPlaneRules.NotListed);
+        }
+
+        foreach (EtcdSshTarget target in withClients ? _desired.ControlPlaneHosts() : [])
+        {
+            try
+            {
+                ControlPlaneHost host = await _controlPlane.OpenAsync(target, cancellationToken);
+                await host.Client.ObserveAsync(cancellationToken);
+                due.AddRange(_request.Within is not { } within || host.Client.IsDue(within) ? [host] : []);
+            }
+            catch (EtcdHaException e)
+            {
+                leftOut.Add(new(e));
+            }
+        }
+
+        return new([.. found.Where(member => member.Names.Count > 0)], due, leftOut);
+    }
+
+    private Task RecordAsync()
+    {
+        TopologyRecorder.Record(Topology, Context.StagingPath, _request.ApplyTo, Context.Events.Warning);
+        Topology = _desired;
+        return Task.CompletedTask;
+    }
+
+    private async Task RequestAsync(IEnumerable<MemberRenewal> members, CancellationToken cancellationToken)
+    {
+        foreach (MemberRenewal member in members)
+        {
+            (await _renewal.RequestAsync(member, cancellationToken)).ToList().ForEach(Context.Events.Detail);
+        }
+
+        Context.Events.Warning(
+            "The CA's key is not in the staging folder: nothing changed on the hosts. Have the requests signed, take the certificates "
+            + "with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
+    }
+
+    // A host that fails does not keep the others from getting their certificate.
+    private async Task RenewControlPlaneAsync(IEnumerable<ControlPlaneHost> hosts, CancellationToken cancellationToken)
+    {
+        foreach (ControlPlaneHost host in hosts)
+        {
+            await HostWork.TryAsync(host.Member, Context.Events.HostFailed, async (member, token) =>
+            {
+                (EtcdCertificateRenewal renewed, IReadOnlyList<EtcdEndpointHealth> answers) = await host.Client.RenewAsync(member, token);
+                Context.Events.Detail(renewed);
+                answers.ToList().ForEach(Context.Events.Detail);
+                host.Client.RequireServed(answers);
+            }, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Ssh.Target;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>A control plane host that is connected.</summary>
+/// <param name="Member">The member whose client certificate the host gets. A member's own host keeps that member's.</param>
+internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
+{
+    public HostSession Session => ApiServer.Session;
+
+    public string Name => Session.HostName;
+}
+
+/// <summary>The connections of one run to the control plane hosts. Each is opened when it is first needed. Not thread-safe.</summary>
+/// <param name="clientMember">The member whose client certificate goes to hosts without a member; null for the first member.</param>
+internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clientMember = null) : IAsyncDisposable
+{
+    private readonly Dictionary<EtcdSshTarget, ControlPlaneHost> _open = [];
+
+    /// <exception cref="EtcdSshException">The host cannot be reached, its key is refused, or it refuses the login.</exception>
+    public async Task<ControlPlaneHost> OpenAsync(EtcdSshTarget host, CancellationToken cancellationToken)
+    {
+        if (_open.TryGetValue(host, out ControlPlaneHost? open))
+        {
+            return open;
+        }
+
+        (EtcdTopology topology, SshAccess ssh) = (context.Topology, context.Ssh);
+        ResolvedSshTarget target = ssh.Targets.Resolve(host, topology);
+        HostSession session = await HostSession.OpenAsync(ssh.Connector, target, context.Run, cancellationToken);
+        var probe = new HealthProbe(new EtcdHealthClient(), ssh.Connector, ssh.Targets, host);
+        return _open[host] = new(
+            new(topology, context.StagingPath, session, probe, context.Log, context.Clock),
+            new(session, token => ssh.Connector.ConnectAsync(target, token), context.Settings.HealthTimeout, context.Log, context.Clock),
+            topology.Members.FirstOrDefault(m => context.Hosts.NameOf(m) == session.HostName) ?? clientMember ?? topology.Members[0]);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ControlPlaneHost host in _open.Values)
+        {
+            await host.Session.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <param name="Servers">The API servers, each with the member whose client certificate it gets.</param>
+/// <param name="Kubeadm">kubeadm's ClusterConfiguration; null if no host can read it.</param>
+internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
+
+/// <summary>Points the API servers and kubeadm's configuration at the members of the topology.</summary>
+internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember clientMember) : Procedure<ExternalConfigState>(context)
+{
+    private readonly ControlPlaneHosts _hosts = new(context, clientMember);
+
+    /// <summary>True also changes an API server that uses none of the members so far.</summary>
+    public bool MayReplaceOtherEtcd { get; init; }
+
+    /// <summary>True also restarts API servers that use the members already.</summary>
+    public bool AlwaysRestarts { get; init; }
+
+    private string Endpoints => string.Join(", ", Topology.ClientUrls());
+
+    protected override ValueTask CloseAsync() => _hosts.DisposeAsync();
+
+    protected override ProcedurePlan Plan(ExternalConfigState state)
+    {
+        ApiServerUpdate[] servers = [.. state.Servers.Keys];
+        var rollout = new ApiServerRollout(servers, Context.Settings.HealthTimeout, Context.Clock);
+        return new($"Let the control plane of {Topology} use {Endpoints}{(servers.Any(s => s.Restarts) ? rollout.OutageNotice : "")}",
+        [
+            new("update-api-servers", "Update one API server at a time, and wait until it is ready")
+            {
+                Preconditions =
+                    [.. servers.Select(server => (PhaseStep)(token => server.RequireServedAsync(state.Servers[server], token)))],
+                Pending =
+                [
+                    .. On(_ => true, $"write the client files in {Topology.ControlPlaneCertificatesDirectory} that are missing or invalid"),
+                    .. On(server => server.IsDue, $"set --etcd-servers in {HostApiServer.Path}"),
+                    .. On(server => server.Restarts, "restart the API server"),
+                ],
+                Apply = token => rollout.RunAsync(servers, s => s.Restarts, s => UpdateAsync(s, state.Servers[s], token), token),
+            },
+            new("update-kubeadm-config", "Check the endpoints in kubeadm's ClusterConfiguration")
+            {
+                Pending = state.Kubeadm is { IsDue: true } ? Change.OnHosts([KubeadmConfigMap.Name], "set etcd.external.endpoints") : [],
+                Apply = token => UpdateAsync(state.Kubeadm, token),
+                Verify = state.Kubeadm is { IsDue: true } ? null : token => UpdateAsync(state.Kubeadm, token),
+            },
+        ])
+        {
+            Lock = token => LockAsync(servers, token),
+        };
+
+        EtcdPhaseChange[] On(Func<ApiServerUpdate, bool> isAffected, string action)
+            => Change.OnHosts(servers.Where(isAffected).Select(server => server.HostName), action);
+    }
+
+    protected override async Task<ExternalConfigState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<ApiServerUpdate, EtcdMember> servers = [];
+        KubeadmConfigUpdate? kubeadm = null;
+        foreach (EtcdSshTarget target in Topology.ControlPlaneHosts())
+        {
+            ControlPlaneHost host = await _hosts.OpenAsync(target, cancellationToken);
+            var server = new ApiServerUpdate(Topology, Context.StagingPath, host.Client, host.ApiServer, Context.Log)
+            {
+                AlwaysRestarts = AlwaysRestarts,
+            };
+            await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
+            servers[server] = host.Member;
+
+            // All hosts share one ConfigMap, so the first host that can read it is enough.
+            if (kubeadm is null && await host.Session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
+            {
+                kubeadm = new(Topology, Context.StagingPath, host.Session, found);
+                await kubeadm.ObserveAsync(cancellationToken);
+            }
+        }
+
+        return new(servers, kubeadm);
+    }
+
+    // In the same order on every workstation, so that two runs cannot each get some of the locks.
+    private static async Task LockAsync(IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
+    {
+        foreach (ApiServerUpdate server in servers.OrderBy(s => s.HostName, StringComparer.Ordinal))
+        {
+            await server.Session.AcquireLockAsync(cancellationToken);
+        }
+    }
+
+    private async Task UpdateAsync(ApiServerUpdate server, EtcdMember member, CancellationToken cancellationToken)
+    {
+        Context.Events.Progress(null, $"Updating the API server on {server.HostName}");
+
+        // The API servers before this one may have taken minutes.
+        await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
+        Context.Events.Detail(await server.RunAsync(member, cancellationToken));
+    }
+
+    private async Task UpdateAsync(KubeadmConfigUpdate? kubeadm, CancellationToken cancellationToken)
+    {
+        if (kubeadm is not null && await kubeadm.RunAsync(cancellationToken) is { } updated)
+        {
+            Context.Events.Detail(updated);
+            return;
+        }
+
+        Context.Events.Warning(
+            "kubeadm's own configuration was left as it is, as none of the hosts could read and write it. If kubeadm made this control "
+            + $"plane, run 'kubectl edit {KubeadmConfigMap.Name}' and let etcd.external.endpoints have: {Endpoints}");
+    }
+}

@@ -1,0 +1,56 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Certificates for members that are about to be installed again. The staged ones may name an old address. Their keys may also be
+/// lost: after an import, a refresh or Remove-EtcdStaging, a member's keys exist only on its host.</summary>
+internal static class MemberCertificatesPhase
+{
+    /// <summary>The members that cannot be installed with the certificates in the staging folder. Changes nothing.</summary>
+    /// <param name="context">Its topology has the members as they are to be.</param>
+    public static async Task<IReadOnlyList<EtcdMember>> FindAsync(
+        ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        bool[] needsNew = await Task.WhenAll(
+            members.Select(async member => !Of(context, member).AreValid || await AreKeysLostAsync(context, member, cancellationToken)));
+        return [.. members.Where((_, i) => needsNew[i])];
+    }
+
+    /// <param name="members">The result of <see cref="FindAsync"/>.</param>
+    public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new("issue-certificates", "Issue certificates for members whose staged ones are invalid or have lost their keys")
+        {
+            Preconditions = [.. members.Select(member => (PhaseStep)(token => Task.Run(Of(context, member).RequireSigner, token)))],
+            Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],
+            Apply = async token =>
+            {
+                await Task.WhenAll(members.Select(member => Of(context, member).EnsureAsync(CertificateReplacement.Wrong, token)));
+
+                // The client certificate that was read for the observation may be one of those replaced.
+                context.Etcd.ReloadCredentials();
+            },
+        };
+
+    private static StagedCertificates Of(ClusterContext context, EtcdMember member)
+        => context.Staging.Certificates(context.Topology, member, context.Clock.GetUtcNow());
+
+    private static async Task<bool> AreKeysLostAsync(ClusterContext context, EtcdMember member, CancellationToken cancellationToken)
+    {
+        if (!context.Staging.KeysWereRemoved(member))
+        {
+            return false;
+        }
+
+        IEnumerable<string> keys =
+            KubeadmCertificates.LeafNames.Select(name => UnixPath.Join(context.Topology.CertificatesDirectory, name + ".key"));
+        var isLost = new HostQuery<bool>(
+            $"for key in {PosixShell.Join([.. keys])}; do [ -f \"$key\" ] || echo 'lost|key'; done",
+            answer => answer.Values("lost").Length > 0);
+        return await (await context.Hosts.OpenAsync(member, cancellationToken)).QueryAsync(isLost, cancellationToken);
+    }
+}

@@ -1,0 +1,48 @@
+using EtcdHa.Core.Engine;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Clears all alarms of a running cluster, because one that stays stops the writes of every member.</summary>
+/// <param name="keepRevisions">How many revisions the compaction of a full database keeps; null frees no space.</param>
+internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRevisions) : Procedure<IReadOnlyList<EtcdAlarm>>(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    private ClusterAlarms Alarms => new(Context, QuorumGuard);
+
+    protected override ProcedurePlan Plan(IReadOnlyList<EtcdAlarm> state)
+    {
+        bool freesSpace = keepRevisions is not null && state.Any(alarm => alarm.Alarm == EtcdAlarmKind.NoSpace);
+        Phase defragment =
+            new Defragmentation(Context, QuorumGuard, new() { Pause = TimeSpan.Zero }).PhaseFor(freesSpace ? Topology.Members : []);
+        return new($"Clear the alarms of {Topology}: {string.Join(", ", state)}",
+        [
+            // etcd does not compact while CORRUPT is raised.
+            .. state.Select(alarm => alarm.Alarm).Distinct().Where(kind => kind != EtcdAlarmKind.NoSpace).OrderDescending()
+                .Select(kind => Disarm(kind, "Verify that all members have the same data")),
+            new Phase("compact", "Discard old revisions. No current data is deleted")
+            {
+                Pending = Change.OnCluster($"compact, and keep the newest {keepRevisions} revisions"),
+                Apply = token => Alarms.CompactAsync(keepRevisions!.Value, token),
+                IsPointOfNoReturn = true,
+            }.When(freesSpace),
+
+            // The quorum guard allows no defragmentation until CORRUPT is cleared.
+            state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
+            Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
+        ]);
+
+        Phase Disarm(EtcdAlarmKind kind, string check)
+        {
+            EtcdAlarm[] raised = [.. state.Where(alarm => alarm.Alarm == kind)];
+            return new($"disarm-{kind.ToString().ToLowerInvariant()}", $"{check}, disarm the alarm, and verify a write")
+            {
+                Pending = raised.Length == 0 ? [] : Change.OnCluster($"disarm {kind}"),
+                Apply = token => Alarms.ClearAsync(raised, token),
+            };
+        }
+    }
+
+    protected override async Task<IReadOnlyList<EtcdAlarm>> ObserveAsync(CancellationToken cancellationToken)
+        => await ClusterAlarms.ListAsync(Context.Etcd, await Context.ObserveAsync([], cancellationToken), cancellationToken);
+}

@@ -1,0 +1,26 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Defragments the databases that have enough free space to be worth it.</summary>
+internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, DefragmentationPolicy policy)
+    : Procedure<IReadOnlyList<EtcdDefragmentation>>(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    protected override ProcedurePlan Plan(IReadOnlyList<EtcdDefragmentation> state) => new(
+        "Defragment " + string.Join(", ", state.Select(d => $"{d.Member} ({EtcdHealthText.Size(d.SizeBefore)}, {d.FreePercent} % free)")),
+        [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
+
+    /// <returns>The databases that are worth it. The others are reported as unchanged.</returns>
+    protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
+    {
+        ClusterView view = await Context.ObserveAsync(members, cancellationToken);
+        ILookup<bool, EtcdDefragmentation> isWorthIt =
+            members.Select(m => Defragmentation.Of(view, m) with { StagingPath = Context.StagingPath }).ToLookup(policy.IsWorthIt);
+        isWorthIt[false].ToList().ForEach(Context.Events.Detail);
+        return [.. isWorthIt[true]];
+    }
+}

@@ -1,0 +1,30 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Restarts members one at a time. The quorum guard observes the cluster before each restart.</summary>
+internal sealed class RestartMembersProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members) : Procedure(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(new ProcedurePlan(
+        $"Restart members of {Topology}",
+        [
+            new("restart-members", "Restart one member at a time, the leader last, and wait until the cluster is healthy after each")
+            {
+                Preconditions = [token => QuorumGuard.RequirePossibleAsync(EtcdQuorumStep.Restart, members, token)],
+                Pending = Change.On(members, "restart etcd"),
+                Apply = token => Context.RollAsync(QuorumGuard, members, RestartAsync, token),
+            },
+        ]));
+
+    private async Task RestartAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        Context.Events.Progress(member, "Restarting");
+        HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
+        EtcdMemberRestart restart = await MemberRestart.RunAsync(QuorumGuard, session, Topology, member, cancellationToken);
+        Context.Events.Detail(restart with { StagingPath = Context.StagingPath });
+    }
+}

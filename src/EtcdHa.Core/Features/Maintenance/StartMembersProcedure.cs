@@ -1,0 +1,57 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Starts members that were stopped, and waits until they are healthy.</summary>
+internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members) : Procedure<ClusterView>(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    protected override ProcedurePlan Plan(ClusterView state)
+    {
+        // The first failure ends the phase, so members that are sure to start come first, and hosts that do not answer come last.
+        ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
+            .Where(m => m.State is not (EtcdMemberState.Serving or EtcdMemberState.Learning))
+            .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
+            .ToLookup(m => m.State is EtcdMemberState.Stopped or EtcdMemberState.Down or EtcdMemberState.Unknown);
+        EtcdMember[] startable = [.. down[true].Select(m => m.Member!)];
+        return new($"Start members of {Topology}",
+        [
+            new("start-members", "Start the members, and wait until they are healthy and have the same data as the others")
+            {
+                Pending = Change.On(startable, $"put {MemberSteps.ManifestPath} back if it was stopped, and let the kubelet start etcd"),
+                Apply = token => StartAsync(startable, state.Quorum.HasQuorum == true, token),
+            },
+        ])
+        {
+            LeftOut =
+            [
+                .. down[false].Select(m => new Failure(
+                    new EtcdClusterException(EtcdError.EtcdMemberNotStartable, m.Member, m.Reason, m.Remedy), m.Member)),
+            ],
+        };
+    }
+
+    protected override Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
+        => Context.ObserveAsync(members, cancellationToken);
+
+    private async Task StartAsync(EtcdMember[] startable, bool hadQuorum, CancellationToken cancellationToken)
+    {
+        await Context.RollAsync(
+            QuorumGuard, startable,
+            async (member, token) => await MemberStop.StartAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), member, token),
+            cancellationToken);
+        ClusterView view =
+            await MemberStop.AwaitAsync(QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
+
+        // With a quorum, the quorum guard has compared each member already.
+        if (!hadQuorum)
+        {
+            await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);
+        }
+
+        (await Context.StatusOfAsync(view, startable, cancellationToken)).ForEach(Context.Events.Detail);
+    }
+}

@@ -1,0 +1,38 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+
+namespace EtcdHa.Core.Features.Maintenance;
+
+/// <summary>Stops members for work on their hosts. They stay members of the cluster.</summary>
+internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members) : Procedure<ClusterView>(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    private Disruption Stop => new(EtcdQuorumStep.Stop, members);
+
+    protected override ProcedurePlan Plan(ClusterView state) => new(
+        $"Stop members of {Topology} until Start-EtcdMember ({QuorumRule.Decide(Stop, state, TimeSpan.Zero).Text})",
+        [
+            new("check-quorum", "Hand over the leadership, and verify that the other members keep the quorum")
+            {
+                Preconditions = [token => QuorumGuard.RequirePossibleAsync(Stop, token)],
+                Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(members, token),
+            },
+            new("stop-members", "Stop the members")
+            {
+                Pending = Change.On(members, $"move the manifest to {MemberSteps.StoppedManifestPath}, which stops etcd"),
+                Apply = StopAsync,
+            },
+        ]);
+
+    protected override Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
+        => QuorumGuard.ObserveAsync(members, cancellationToken);
+
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await Context.OnHostsAsync(
+            members, (member, session, token) => MemberStop.StopAsync(QuorumGuard, session, Topology, member, token), cancellationToken);
+        (await Context.StatusOfAsync(await ObserveAsync(cancellationToken), members, cancellationToken)).ForEach(Context.Events.Detail);
+    }
+}

@@ -1,0 +1,77 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <param name="IsListed">True if an earlier run has added the member to etcd's list.</param>
+/// <param name="HasOldData">True if the host has the data of a removed member of this cluster, which etcd would never accept.</param>
+internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
+{
+    /// <summary>True if an earlier run has started the member.</summary>
+    public bool IsStarted { get; init; }
+}
+
+/// <summary>Adds a member to a running cluster.</summary>
+internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newMember) : MembershipProcedure<AddMemberState>(context)
+{
+    protected override ProcedurePlan Plan(AddMemberState state)
+    {
+        ClusterMembership joining = state.Joining;
+        EtcdMember member = joining.Member;
+        string? bootstrapWarning = state.MembersBefore > 1 ? null
+            : $"If {Context.Topology.Members[0]} still has initial-cluster-state=new and loses its data, it starts an empty cluster "
+                + "by itself. Once there are three members, run Install-EtcdCluster -DisableBootstrap.";
+        return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
+        [
+            joining.Preflight(isCleared: state.HasOldData).When(!state.IsStarted),
+            RecordChange($"Add-EtcdMember '{member.Name}={member.Address}'") with
+            {
+                Preconditions =
+                [
+                    token => state.IsListed ? Task.CompletedTask
+                        : QuorumGuard.RequirePossibleAsync(new Disruption(EtcdQuorumStep.Add, []), token),
+                    joining.RequireSafeJoinAsync,
+                    token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).Missing, token),
+                    state.HasOldData ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
+                ],
+            },
+            joining.ClearHost("clear-host", isForGood: false).When(state.HasOldData),
+            .. Join(joining, state.IsListed),
+            .. Finish(joining, joining.Topology, EtcdMembershipStatus.Joined, bootstrapWarning),
+        ])
+        {
+            Lock = joining.LockAsync,
+        };
+    }
+
+    protected override async Task<AddMemberState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        EtcdMember added = TopologyRules.ValidateMember(newMember);
+        MemberList list = await MemberList.ReadAsync(Context, added, added, cancellationToken);
+
+        // An earlier run may have come as far as the topology.
+        EtcdTopology current = list.Current;
+        bool isInTopology = current.Members.Any(m => m.Name == added.Name);
+        if (isInTopology && list.Find(added) is { IsLearner: false } found)
+        {
+            throw new EtcdClusterException(EtcdError.EtcdMemberExists, added.Name, Context.Topology) { Subject = found };
+        }
+
+        if (list.Cluster.Members.FirstOrDefault(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { Major: 3, Minor: < 4 }) is { } old)
+        {
+            throw new EtcdClusterException(EtcdError.EtcdLearnersUnknown, old.Name, old.Health!.Version) { Subject = old };
+        }
+
+        EtcdMember[] members = isInTopology ? [.. current.Members.Select(m => m.Name == added.Name ? added : m)]
+            : [.. current.Members, added];
+        ClusterMembership joining = For(list.Validated(current with { Members = members }), added);
+        await joining.RequireNotForeignAsync(cancellationToken);
+        bool isListed = list.Find(added) is not null;
+        return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), list.Cluster.Members.Count)
+        {
+            IsStarted = list.Find(added) is { } listed && listed.Name != listed.Id,
+        };
+    }
+}

@@ -1,0 +1,142 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <summary>The phases that the changes of one member share.</summary>
+internal abstract class MembershipProcedure<TState>(ClusterContext context) : Procedure<TState>(context)
+{
+    private readonly long _start = context.Clock.GetTimestamp();
+
+    /// <summary>What the install of the member does about data that it finds.</summary>
+    public EtcdPlanSettings Install { get; init; } = new();
+
+    /// <summary>The time that a member that joins has to get the cluster's data.</summary>
+    public TimeSpan CatchUpTimeout { get; init; } = TimeSpan.FromMinutes(10);
+
+    protected static string SizeOf(EtcdTopology topology) => $"{topology.Members.Count} members, quorum {(topology.Members.Count / 2) + 1}";
+
+    /// <summary>The actions on one member of a topology.</summary>
+    protected ClusterMembership For(EtcdTopology topology, EtcdMember member)
+        => new(Context.With(topology), topology.Members.First(m => m.Name == member.Name), Install);
+
+    /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
+    protected Phase RecordChange(string finishCommand)
+        => new("record-change", "Record the change on the hosts, so that other commands know about it")
+    {
+        Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
+        Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
+    };
+
+    /// <summary>A learner does not count for the quorum, so the cluster is not at risk until the member has caught up.</summary>
+    /// <param name="isListed">True if an earlier run has added the member.</param>
+    protected Phase[] Join(ClusterMembership joining, bool isListed) =>
+    [
+        new("add-learner", $"Add {joining.Member} as a learner")
+        {
+            Pending = isListed ? [] : Change.OnCluster($"add a learner at {joining.Member.PeerUrl(joining.Topology)}"),
+            Apply = joining.AddLearnerAsync,
+        },
+        new("start-member", "Install the member, and wait until it has started")
+        {
+            Preconditions = [joining.RequireSafeJoinAsync],
+            Pending = InstallPhase.Changes(joining.Topology, [joining.Member], "start etcd"),
+            Apply = token => joining.InstallAsync(CatchUpTimeout, token),
+            OnFailure = joining.RemoveUnstartedLearnerAsync,
+        },
+        new("promote-learner", "Wait until the learner has the cluster's data, and promote it")
+        {
+            Pending = Change.OnCluster($"make {joining.Member} a voter"),
+            Apply = token => joining.PromoteAsync(CatchUpTimeout, token),
+        },
+    ];
+
+    protected static Phase RestartMember(ClusterMembership changed) => new("restart-member", "Restart the member with its data")
+    {
+        Pending = InstallPhase.Changes(changed.Topology, [changed.Member], "restart etcd"),
+        Apply = token => changed.InstallAsync(catchUp: null, token),
+    };
+
+    /// <param name="desired">The topology after the change.</param>
+    /// <param name="warnings">What the operator has to do afterwards.</param>
+    protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
+    [
+        new("update-topology", "Record the new list of members. No member restarts")
+        {
+            Pending =
+            [
+                .. Change.OnWorkstation("update the topology"),
+                .. Change.On(
+                    desired.Members, $"update {MemberSteps.KubeadmConfigPath}, and the backup timer if there is one",
+                    "delete the record of the change"),
+            ],
+            Apply = token => UpdateTopologyAsync(changed, desired, warnings, token),
+        },
+        new("verify-cluster", status == EtcdMembershipStatus.Left ? "Count the healthy members" : "Verify the member's health and its data")
+        {
+            Verify = token => VerifyAsync(changed, status, token),
+        },
+    ];
+
+    protected void Report(EtcdMember member, string id, EtcdMembershipStatus status, ClusterView view) => Context.Events.Detail(
+        new EtcdMembershipChange
+        {
+            Topology = Topology,
+            Member = member,
+            StagingPath = Context.StagingPath,
+            Status = status,
+            MemberId = id,
+            Voters = view.Quorum.Voters,
+            Serving = view.Quorum.Serving,
+            Duration = Context.Clock.GetElapsedTime(_start),
+        });
+
+    private async Task UpdateTopologyAsync(
+        ClusterMembership changed, EtcdTopology desired, IEnumerable<string?> warnings, CancellationToken cancellationToken)
+    {
+        await changed.UpdateConfigsAsync(desired, cancellationToken);
+        TopologyRecorder.RecordInFile(
+            changed.Topology, Context.StagingPath, file => file.WithMemberOf(desired, changed.Member), Context.Events.Warning);
+        Topology = desired;
+        await OperationRecord.EndAsync(Context.Hosts, OperationKind.MemberChange, cancellationToken);
+        if (Context.Guard is { Request.MayFinishUpgrade: true })
+        {
+            await OperationRecord.EndAsync(Context.Hosts, OperationKind.Upgrade, cancellationToken);
+        }
+
+        Topology = await new BackupSchedule(Context.With(changed.Topology)).SyncAsync(desired, desired.Members, cancellationToken);
+        warnings.OfType<string>().ToList().ForEach(Context.Events.Warning);
+    }
+
+    private async Task VerifyAsync(ClusterMembership changed, EtcdMembershipStatus status, CancellationToken cancellationToken)
+    {
+        if (status != EtcdMembershipStatus.Replaced)
+        {
+            Context.Events.Warning(
+                "The API servers still use the old list of members. To update them, pipe the result into Update-EtcdExternalConfig.");
+        }
+
+        if (status == EtcdMembershipStatus.Left)
+        {
+            Report(changed.Member, changed.RemovedId, status, await Context.With(Topology).ObserveAsync([], cancellationToken));
+            return;
+        }
+
+        ClusterView view = await changed.RequireHealthyAsync(cancellationToken);
+        Report(changed.Member, view.Find(changed.Member)!.Id!, status, view);
+        try
+        {
+            await DataComparison.CheckAsync(Context.Etcd, view, Context.Events.Warning, cancellationToken);
+        }
+        catch (EtcdClusterException e)
+        {
+            // The change is complete, and the difference may be older than it.
+            Context.Events.Incomplete(e);
+        }
+    }
+}

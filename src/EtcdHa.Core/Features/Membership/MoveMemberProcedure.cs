@@ -1,0 +1,80 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <param name="Before">The topology with the member at its old address, and with the new address among its SANs.</param>
+/// <param name="IsAnnounced">True if an earlier run has changed the member's peer URL.</param>
+internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
+
+/// <summary>Moves a member to another address of the same host, with its data and one restart.</summary>
+internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember member, string address)
+    : MembershipProcedure<MoveMemberState>(context)
+{
+    private static readonly string[] Certificates = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
+
+    protected override ProcedurePlan Plan(MoveMemberState state)
+    {
+        ClusterMembership moved = state.Moved;
+        EtcdMember old = state.Before.Members.First(m => m.Name == member.Name);
+        (string oldUrl, string newUrl) = (member.ClientUrl(Context.Topology), moved.Member.ClientUrl(moved.Topology));
+        string servers = oldUrl == newUrl ? "" : $"; API servers that name {oldUrl} in --etcd-servers need {newUrl} there";
+        var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
+
+        // The member answers at its old address until it restarts.
+        (QuorumGuard quorumGuard, var restart) = (Context.With(state.Before).NewQuorumGuard(), new Disruption(EtcdQuorumStep.Restart, old));
+        return new($"Move {member} from {member.Address} to {moved.Member.Address}, with one restart{servers}",
+        [
+            RecordChange($"Move-EtcdMember -Member {member} -Address {moved.Member.Address}"),
+            new Phase("renew-certificates", "Add the new address to the member's certificates")
+            {
+                Preconditions =
+                [
+                    token => moved.RequireMovableAsync(state.Id, token),
+                    token => RenewAsync(state.Before, old, isCheck: true, token),
+                ],
+                Pending = Change.On(member, $"replace {string.Join(", ", Certificates)} in {state.Before.CertificatesDirectory}"),
+                Apply = token => RenewAsync(state.Before, old, isCheck: false, token),
+            }.When(!state.IsAnnounced),
+            new Phase("update-peer-url", "Give the other members the new address")
+            {
+                Preconditions = [token => quorumGuard.RequirePossibleAsync(restart, token)],
+                Pending = Change.OnCluster($"set the peer URL of {member} to {moved.Member.PeerUrl(moved.Topology)}"),
+                Apply = token => quorumGuard.ChangeMembersAsync(peerUrl, restart, token),
+            }.When(!state.IsAnnounced),
+            RestartMember(moved),
+            .. Finish(
+                moved, moved.Topology, EtcdMembershipStatus.Moved,
+                servers.Length == 0 ? null : $"{member} serves clients at {newUrl} now{servers} (Update-EtcdExternalConfig)."),
+        ]);
+    }
+
+    protected override async Task<MoveMemberState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        EtcdMember moved = TopologyRules.ValidateMember(member with { Address = address });
+        MemberList list = await MemberList.ReadAsync(Context, member, moved, cancellationToken);
+        EtcdQuorumMember found = list.Voter(member, moved);
+        EtcdTopology desired = list.With(member, moved);
+        await Context.Hosts.RedirectAsync(member, moved);
+        bool isAnnounced = member.ClientUrl(list.Current) != moved.ClientUrl(desired) && found.PeerUrls.Contains(moved.PeerUrl(desired));
+        return new(For(desired, moved), found.Id!, list.Current.WithSans([member], [moved.Address]), isAnnounced);
+    }
+
+    private async Task RenewAsync(EtcdTopology before, EtcdMember old, bool isCheck, CancellationToken cancellationToken)
+    {
+        using var renewal = new CertificateRenewal(Context.With(before));
+        MemberRenewal[] due =
+            [.. (await renewal.ObserveAsync([old], Certificates, TimeSpan.Zero, cancellationToken)).Where(r => r.Names.Count > 0)];
+        if (due.Any(r => r.Source == RenewalSource.Requests))
+        {
+            throw new EtcdCertificateException(
+                EtcdError.CertificateAuthorityKeyMissing, Context.Staging.CaKeyPath, member.Name, string.Join(", ", Certificates));
+        }
+
+        await renewal.RenewAllAsync(isCheck ? [] : due, _ => { }, cancellationToken);
+    }
+}

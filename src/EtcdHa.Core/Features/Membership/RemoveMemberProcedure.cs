@@ -1,0 +1,56 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <param name="Id">The member's ID; null if an earlier run has removed it from etcd's list.</param>
+internal sealed record RemoveMemberState(ClusterMembership Leaving, string? Id, EtcdTopology Desired);
+
+/// <summary>Removes a member from a running cluster and from its host, where the kubelet would otherwise restart it forever.</summary>
+internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RemoveMemberState>(context)
+{
+    private bool HasCaKey => Context.Topology.HoldsCaKey(member);
+
+    protected override ProcedurePlan Plan(RemoveMemberState state)
+    {
+        ClusterMembership leaving = state.Leaving;
+        string? keyWarning = !HasCaKey ? null
+            : $"{member} had the CA key, so the topology now has caKeyHost: none. The key is in {Context.Staging.CaKeyPath}: keep a "
+                + $"backup. The removed host still has a copy under {state.Desired.CertificatesDirectory}*: delete that copy. To put the "
+                + "key on another member, set caKeyHost and run Install-EtcdCluster.";
+        return new(
+            $"Remove {member} ({Context.Hosts.NameOf(member)}) from {Context.Topology} for good: {SizeOf(state.Desired)}; API servers must "
+                + $"no longer name {member.ClientUrl(Context.Topology)} in --etcd-servers"
+                + (HasCaKey ? "; no member has the CA key afterwards" : ""),
+        [
+            RecordChange($"Remove-EtcdMember -Member {member}") with { Preconditions = [leaving.RequireSafeRemovalAsync] },
+            new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it")
+            {
+                Preconditions = [leaving.RequireQuorumWithoutAsync],
+                Pending = [.. Change.On(member, "stop etcd"), .. Change.OnCluster($"remove member {state.Id}")],
+                Apply = token => leaving.RemoveGracefullyAsync(state.Id!, token),
+                IsPointOfNoReturn = true,
+            }.When(state.Id is not null),
+            leaving.ClearHost("clear-host", isForGood: true),
+            .. Finish(leaving, state.Desired, EtcdMembershipStatus.Left, keyWarning),
+        ]);
+    }
+
+    protected override async Task<RemoveMemberState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        MemberList list = await MemberList.ReadAsync(Context, member, member, cancellationToken);
+        EtcdTopology desired = list.Current with
+        {
+            CaKeyHost = HasCaKey ? EtcdTopology.NoCaKeyHost : list.Current.CaKeyHost,
+            Members = [.. list.Current.Members.Where(m => m.Name != member.Name)],
+        };
+        if (desired.Members.Count == 0)
+        {
+            throw new EtcdClusterException(EtcdError.EtcdMemberIsLast, member.Name) { Subject = member };
+        }
+
+        return HasCaKey && !File.Exists(Context.Staging.CaKeyPath)
+            ? throw new EtcdCertificateException(EtcdError.CaKeyOnlyOnMember, member.Name, Context.Staging.CaKeyPath) { Subject = member }
+            : new(For(list.Current, member), list.Find(member)?.Id, desired);
+    }
+}

@@ -1,0 +1,57 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <summary>Removes a member that the topology does not have. Its host is unknown, and is not changed.</summary>
+/// <param name="id">The member's ID, in hex.</param>
+internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, string id) : MembershipProcedure<EtcdQuorum>(context)
+{
+    private Disruption Removal => new(EtcdQuorumStep.Remove, []) { OtherId = id };
+
+    protected override ProcedurePlan Plan(EtcdQuorum state)
+    {
+        EtcdQuorumMember other = state.Members.First(m => m.Id == id);
+        int voters = state.Voters - (other.IsLearner ? 0 : 1);
+        return new(
+            $"Remove {other.Name} ({string.Join(", ", other.PeerUrls)}) from {Topology} for good: {voters} voters, quorum "
+                + $"{(voters / 2) + 1}",
+        [
+            new("remove-member", "Remove the member. Its host is left as it is")
+            {
+                Preconditions = [token => QuorumGuard.RequirePossibleAsync(Removal, token)],
+                Pending = Change.OnCluster($"remove member {id}"),
+                Apply = token => RemoveAsync(other, token),
+                IsPointOfNoReturn = true,
+            },
+        ]);
+    }
+
+    protected override async Task<EtcdQuorum> ObserveAsync(CancellationToken cancellationToken)
+    {
+        MemberList list = await MemberList.ReadAsync(Context, cancellationToken);
+        EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
+            ?? throw new EtcdClusterException(EtcdError.EtcdMemberIdUnknown, id) { Subject = list.Cluster };
+
+        // After a move, an old topology no longer has the member's address. Of two entries that match one member, the first is its own.
+        return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
+            && (ClusterView.Works(other) || list.Find(own) == other)
+            ? throw new EtcdClusterException(EtcdError.EtcdMemberIdInTopology, id, own) { Subject = own }
+            : list.Cluster;
+    }
+
+    private async Task RemoveAsync(EtcdQuorumMember other, CancellationToken cancellationToken)
+    {
+        ClusterView view = await QuorumGuard.ChangeMembersAsync(new MemberRemoved(id), Removal, cancellationToken);
+        await OperationRecord.EndAsync(Context.Hosts, OperationKind.MemberChange, cancellationToken);
+        if (other.Name != id)
+        {
+            Context.Events.Warning(
+                $"{other.Name} was removed, and its host was not touched. Take its manifest out there: the kubelet restarts it for ever.");
+        }
+
+        Report(new(other.Name), id, EtcdMembershipStatus.Left, view);
+    }
+}

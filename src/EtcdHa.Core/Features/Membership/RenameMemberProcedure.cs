@@ -1,0 +1,36 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <summary>Gives a member another name, with one restart. Its ID, address and data stay.</summary>
+internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember member, string newName)
+    : MembershipProcedure<ClusterMembership>(context)
+{
+    protected override ProcedurePlan Plan(ClusterMembership state) => new(
+        $"Rename {member} ({Context.Hosts.NameOf(member)}) to {state.Member}, with new certificates and one restart",
+        [
+            RecordChange($"Rename-EtcdMember -Member {member} -NewName {state.Member}") with
+            {
+                Preconditions =
+                    [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumStep.Restart, [member], token)],
+            },
+            RestartMember(state),
+            new Phase("delete-old-files", "Delete the staged files of the old name")
+            {
+                Pending = Change.OnWorkstation($"delete the configuration, certificates and keys of {member}"),
+                Apply = token => Task.Run(() => Context.Staging.RemoveMember(member), token),
+            }.When(state.Member.Name != member.Name),
+            .. Finish(state, state.Topology, EtcdMembershipStatus.Renamed),
+        ]);
+
+    protected override async Task<ClusterMembership> ObserveAsync(CancellationToken cancellationToken)
+    {
+        EtcdMember renamed = TopologyRules.ValidateMember(member with { Name = newName });
+        MemberList list = await MemberList.ReadAsync(Context, member, member, cancellationToken);
+        list.Voter(member, renamed);
+        EtcdTopology desired = list.With(member, renamed);
+        await Context.Hosts.RedirectAsync(member, renamed);
+        return For(desired, renamed);
+    }
+}

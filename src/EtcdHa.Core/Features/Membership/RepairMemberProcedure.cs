@@ -1,0 +1,150 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Membership;
+
+/// <param name="Leaving">The member as it is.</param>
+/// <param name="Joining">The member as it is to be, which may be on another host.</param>
+/// <param name="Listed">The member's entry in etcd's list; null if it has none.</param>
+internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembership Joining, EtcdQuorumMember? Listed)
+{
+    /// <summary>True if the member is healthy, but its data differs from the majority's.</summary>
+    public bool HasOtherData { get; init; }
+
+    /// <summary>True if an earlier run has started the new member, so that only the end of the join is left.</summary>
+    public bool IsStarted { get; init; }
+
+    public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
+
+    public bool IsElsewhere => Leaving.Member.Address != Joining.Member.Address;
+}
+
+/// <summary>Replaces a member: removes it from the cluster, and adds it again with data from the others.</summary>
+internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RepairMemberState>(context)
+{
+    /// <summary>The address of another host; null keeps the host.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>Null keeps the SSH target, at the new address if there is one.</summary>
+    public EtcdSshTarget? SshTarget { get; init; }
+
+    public bool SkipSnapshot { get; init; }
+
+    protected override ProcedurePlan Plan(RepairMemberState state)
+    {
+        (ClusterMembership leaving, ClusterMembership joining) = (state.Leaving, state.Joining);
+        ClusterMembership removed = state.IsElsewhere ? leaving : joining;
+        string newUrl = joining.Member.ClientUrl(joining.Topology);
+        Phase[] replace =
+        [
+            new Phase("remove-member", $"Remove {member} from the cluster")
+            {
+                Preconditions = [removed.RequireSafeRemovalAsync, removed.RequireQuorumWithoutAsync],
+                Pending = Change.OnCluster($"remove member {state.Listed?.Id}"),
+                Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: !state.HasOtherData, token),
+                IsPointOfNoReturn = true,
+            }.When(state.Listed?.Id is not null),
+            leaving.ClearHost("clear-old-host", isForGood: true).When(state.IsElsewhere),
+            MemberCertificatesPhase.For(Context.With(joining.Topology), state.WithoutCertificates),
+            joining.ClearHost("clear-host", isForGood: false),
+            new("clear-corrupt-alarm", "Verify that the other members have the same data, if the CORRUPT alarm is raised")
+            {
+                Pending = Change.OnCluster("disarm the CORRUPT alarm, if it is raised"),
+                Apply = joining.ClearCorruptAsync,
+            },
+        ];
+        return new(Summary(state),
+        [
+            joining.Preflight(isCleared: true).When(!state.IsStarted),
+
+            // Until the member votes again, one more failure may cost the quorum.
+            SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
+                .When(!SkipSnapshot && !state.IsStarted),
+            RecordChange(FinishCommand(joining.Member)) with
+            {
+                Preconditions = state.IsStarted ? [] : [joining.RequireSafeJoinAsync, joining.RequireSameCaAsync],
+            },
+            .. state.IsStarted ? [] : replace,
+            .. Join(joining, state.IsStarted),
+            .. Finish(
+                joining, joining.Topology, EtcdMembershipStatus.Replaced,
+                newUrl == member.ClientUrl(leaving.Topology) ? null
+                    : $"{member} serves clients at {newUrl} now: tell the API servers (Update-EtcdExternalConfig).",
+                !state.IsElsewhere || !leaving.Topology.HoldsCaKey(member) ? null
+                    : $"The old host of {member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
+                        + "or in a renamed directory beside it. Delete the key before the host is reused."),
+        ])
+        {
+            Lock = joining.LockAsync,
+        };
+    }
+
+    protected override async Task<RepairMemberState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        EtcdMember repaired = Repaired();
+        MemberList list = await MemberList.ReadAsync(Context, member, repaired, cancellationToken);
+        EtcdTopology desired = repaired == member ? list.Current : list.With(member, repaired);
+        (EtcdQuorumMember? old, EtcdQuorumMember? there) = (list.Find(member), list.Find(repaired));
+        if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.Name != there.Id)))
+        {
+            throw list.Differs($"{there.Name} is at {repaired.Address}");
+        }
+
+        // A healthy member whose host records this repair was promoted by a run that did not reach its end.
+        bool isHealthy = old is { Service: EtcdMemberService.Serving };
+        bool hasOtherData = isHealthy && await HasOtherDataAsync(cancellationToken);
+        if (isHealthy && !hasOtherData && !await IsRecordedAsync(repaired, cancellationToken))
+        {
+            throw new EtcdClusterException(EtcdError.EtcdMemberServes, member.Name) { Subject = old };
+        }
+
+        if (repaired.Address == member.Address)
+        {
+            await Context.Hosts.RedirectAsync(member, repaired);
+        }
+
+        ClusterMembership joining = For(desired, repaired);
+        await joining.RequireNotForeignAsync(cancellationToken);
+        return new(For(list.Current, member), joining, old ?? there)
+        {
+            HasOtherData = hasOtherData,
+            IsStarted = there is not null && ClusterView.Works(there) && !hasOtherData,
+            WithoutCertificates = await MemberCertificatesPhase.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
+        };
+    }
+
+    private string FinishCommand(EtcdMember repaired)
+        => $"Repair-EtcdMember -Member {member}{(repaired.Address == member.Address ? "" : $" -Address {repaired.Address}")}";
+
+    private async Task<bool> IsRecordedAsync(EtcdMember repaired, CancellationToken cancellationToken) => repaired.Address == member.Address
+        && (await OperationRecord.FindAsync(Context.Hosts, [repaired], OperationKind.MemberChange, cancellationToken))
+            .Contains(FinishCommand(repaired));
+
+    private string Summary(RepairMemberState state)
+    {
+        EtcdMember repaired = state.Joining.Member;
+        string where = state.IsElsewhere ? $" at {repaired.Address} ({Context.Hosts.NameOf(repaired)})" : "";
+        string why = state.IsStarted ? "resumed"
+            : state.Listed is null ? "it is not a member of the cluster"
+            : state.HasOtherData ? "its data differs from the other members'"
+            : state.Listed.Reason;
+        return $"Replace {member} ({why}): remove it from the cluster and add it again{where}. Its data directory is renamed, not deleted";
+    }
+
+    // The member's own SSH target would lead to the old host.
+    private EtcdMember Repaired()
+    {
+        string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;
+        EtcdSshTarget? own = address == member.Address || member.SshTarget is null ? member.SshTarget
+            : member.SshTarget with { HostName = address, HostKeyFingerprint = null };
+        return member with { Address = address, SshTarget = SshTarget ?? own };
+    }
+
+    private async Task<bool> HasOtherDataAsync(CancellationToken cancellationToken)
+        => (await DataComparison.CompareAsync(Context.Etcd, await Context.ObserveAsync([], cancellationToken), cancellationToken))
+            .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Differs);
+}

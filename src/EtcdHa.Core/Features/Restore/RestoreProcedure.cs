@@ -1,0 +1,127 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host.DataDirectory;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. Every host first gets its new data
+/// beside the old. Only then are the old members stopped and the data swapped. The restored cluster has a new token, so no old member can
+/// join it. <see cref="ClusterRestore"/> has the actions.</summary>
+internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
+{
+    private const string Stop = "stop etcd and move its manifest aside";
+
+    private readonly ControlPlaneHosts _controlPlane = new(context);
+
+    private RestoreApiServers _apiServers = null!;
+
+    private ClusterRestore Restore => field ??= new(Context, request, QuorumGuard);
+
+    protected override async ValueTask CloseAsync()
+    {
+        await Restore.DisposeAsync();
+        await _controlPlane.DisposeAsync();
+    }
+
+    protected override ProcedurePlan Plan(RestoreState state)
+    {
+        (EtcdTopology desired, EtcdMember[] open, string folder) = (state.Desired, state.Open, RestoreMark.Folder(state.Desired));
+        EtcdMember[] empty = [.. open.Where(member => state.Hosts[member.Name].Data.Metadata is null)];
+        bool stopsSurvivor = open.Contains(state.Source.Survivor);
+        return new(Summary(state),
+        [
+            Restore.Preflight(state),
+            MemberCertificatesPhase.For(Context.With(desired), state.WithoutCertificates),
+            new("prepare", "Record the restore on the hosts, and find etcd's restore tool")
+            {
+                Preconditions = [token => Restore.RequireQuorumLostAsync(state, token)],
+                Pending = Change.On(open, $"create {folder}, and pull the etcd image if it is missing"),
+                Apply = token => Restore.PrepareAsync(state, token),
+            },
+
+            // Only a running member with data keeps members without data from bootstrapping an empty cluster.
+            new("disable-empty-members", "Keep the members without data from starting")
+            {
+                Pending = Change.On(empty, Stop),
+                Apply = token => Restore.StopAsync(state, empty, token),
+            },
+            new Phase("stop-survivor", $"Stop all members, {state.Source.Survivor} last, and keep its database")
+            {
+                Pending = Change.On(open.Except(empty), Stop),
+                Apply = token => Restore.StopSurvivorAsync(state, token),
+            }.When(stopsSurvivor),
+            new("build-data", "Upload the snapshot, verify its checksum, and restore it beside the old data")
+            {
+                Pending = Change.On(open, $"write the snapshot and the new data to {folder}"),
+                Apply = token => Restore.BuildDataAsync(state, token),
+            },
+            new("swap-data", "Verify again that there is no quorum, and swap the data")
+            {
+                Pending =
+                [
+                    .. Change.On(stopsSurvivor ? [] : open.Except(empty), Stop),
+                    .. Change.On(open, $"rename {UnixPath.Join(desired.DataDirectory, "member")}, and put the new data in its place"),
+                ],
+                Apply = token => Restore.SwapDataAsync(state, token),
+                IsPointOfNoReturn = true,
+            },
+            new("update-topology", "Record the token and the ID of the restored cluster")
+            {
+                Pending = Change.OnWorkstation("update the topology"),
+                Apply = async token => Topology = await Restore.RecordAsync(state, token),
+            },
+            new("start-members", "Start all members together, disarm the snapshot's alarms, and wait until they are healthy")
+            {
+                Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
+                Pending = InstallPhase.Changes(desired, state.Members, "start etcd"),
+                Apply = token => Restore.StartAsync(state, Topology, token),
+            },
+            new("verify-cluster", "Verify the member list, that all members have the same data, and that each accepts a write")
+            {
+                Verify = token => Restore.VerifyAsync(state, token),
+            },
+            new("restart-api-servers", $"Restart the topology's API servers one at a time, to empty their caches{_apiServers.OutageNotice}")
+            {
+                Pending = Change.OnHosts(_apiServers.RestartableHosts, "restart the API server"),
+                Apply = _apiServers.RestartAsync,
+                Verify = _ => ReportApiServers(),
+            },
+            new("clean-up", "Delete the working files of the restore")
+            {
+                Pending = Change.On(state.Members, $"delete {folder}"),
+                Apply = token => Restore.CleanUpAsync(state, Topology, token),
+            },
+        ]);
+    }
+
+    protected override async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        RestoreState state = await Restore.ObserveAsync(cancellationToken);
+        _apiServers = new(
+            state.Desired, async (host, token) => (await _controlPlane.OpenAsync(host, token)).ApiServer, Context.Settings.HealthTimeout,
+            Context.Events, Context.Clock);
+        await _apiServers.InspectAsync(cancellationToken);
+        return state;
+    }
+
+    private static string Summary(RestoreState state) => state.Open.Length == 0
+        ? $"Finish the interrupted restore from {state.Source}: start the members and clean up. No data is replaced"
+        : $"Restore the cluster on {string.Join(", ", state.Members.AsEnumerable())} from {state.Source}. "
+            + "The old data is renamed, not deleted"
+            + (state.Missing.Length > 0 ? $". Repair {string.Join(", ", state.Missing.AsEnumerable())} afterwards" : "")
+            + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
+
+    // A problem with the control plane must not keep the restore of etcd from finishing.
+    private Task ReportApiServers()
+    {
+        Context.Events.Warning(_apiServers.Advice);
+        if (_apiServers.Failure is { } failure)
+        {
+            Context.Events.Incomplete(failure);
+        }
+
+        return Task.CompletedTask;
+    }
+}

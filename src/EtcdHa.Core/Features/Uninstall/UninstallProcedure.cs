@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Uninstall;
+
+/// <param name="Hosts">What the hosts that could be inspected have of their members.</param>
+/// <param name="LeftOut">The hosts that could not be inspected, or that are refused.</param>
+internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnlyList<Failure> LeftOut)
+{
+    /// <summary>What stopping the members means for the cluster; null if none of them runs.</summary>
+    public EtcdQuorumDecision? Effect { get; init; }
+
+    /// <summary>True if members are stopped and the cluster is to keep its quorum.</summary>
+    public bool MustKeepQuorum { get; init; }
+
+    public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
+
+    /// <summary><see cref="Effect"/> as text; empty if none of the members runs.</summary>
+    public string EffectText => Effect is null ? "" : string.Create(
+        CultureInfo.InvariantCulture,
+        $"etcd on {string.Join(", ", Effect.Member)} ends; {Effect.Staying} of {Effect.Voters} serve then, quorum {Effect.Quorum}")
+        + (!Effect.KeepsQuorum ? ": QUORUM IS LOST" : Effect.Reason == EtcdQuorumReason.QuorumIsLost ? "; it is lost already" : "");
+}
+
+/// <summary>Takes members off their hosts. Their files are renamed, not deleted.</summary>
+/// <param name="endsCluster">True if the whole cluster is to be removed.</param>
+internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, bool endsCluster)
+    : Procedure<UninstallState>(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    protected override ProcedurePlan Plan(UninstallState state)
+    {
+        MemberState[] present = [.. state.Hosts.Where(host => host.IsPresent)];
+        MemberState[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
+        string effect = state.Effect is null ? "" : $" ({state.EffectText})";
+        return new($"Uninstall members of {Topology}. Files are renamed, not deleted{effect}",
+        [
+            new Phase("check-quorum", "Hand over the leadership, and verify that the other members keep the quorum")
+            {
+                Preconditions = [_ => RequireQuorum(state)],
+                Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(state.Running, token),
+            }.When(state.MustKeepQuorum),
+
+            // The timers are removed with the members. The topology must know their schedule, so that a restore installs them again.
+            new Phase("record-backup-schedule", "Record the schedule of the backup timers")
+            {
+                Pending = Change.OnWorkstation("update the topology"),
+                Apply = async token
+                    => Topology = await new BackupSchedule(Context).AdoptAsync(Topology, present.Select(h => h.Member), token),
+            }.When(Topology.BackupSchedule is null && present.Any(host => host.HasBackupTimer)),
+            Remove("remove-empty-members", "Remove the members without data first, so that they cannot bootstrap an empty cluster", empty),
+            Remove("remove-members", "Remove the members", [.. present.Except(empty)]),
+        ])
+        {
+            LeftOut = state.LeftOut,
+            Lock = state.MustKeepQuorum ? null : token => Context.LockReachableAsync([.. present.Select(host => host.Member)], token),
+        };
+
+        Phase Remove(string id, string description, MemberState[] hosts) => new(id, description)
+        {
+            Pending = [.. hosts.SelectMany(ChangesOf)],
+            Apply = token => RemoveAsync(hosts, state.EffectText, token),
+        };
+    }
+
+    protected override async Task<UninstallState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        (ConcurrentDictionary<EtcdMember, MemberState> found, ConcurrentQueue<Failure> leftOut) = (new(), []);
+        await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
+            members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
+        var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
+
+        // A host that has nothing of its member is only reported as unchanged.
+        await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
+        if (state.Running.Length == 0)
+        {
+            return state;
+        }
+
+        ClusterView view = await QuorumGuard.ObserveAsync(state.Running, cancellationToken);
+        return state with
+        {
+            Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
+
+            // This topology may not end a cluster that has members it does not know.
+            MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
+        };
+    }
+
+    private static EtcdPhaseChange[] ChangesOf(MemberState host) =>
+    [
+        // An etcd in a crash loop runs at one observation and not at the next.
+        .. Change.On(host.IsRunning || host.Found.Contains(host.Paths.Manifest) ? [host.Member] : [], "stop etcd"),
+        .. Change.On(
+            host.Member,
+            $"move aside the manifest, kubeadmcfg.yaml, the certificates in {host.Paths.Certificates} and the data in {host.Paths.Data}",
+            $"move aside {string.Join(" and ", host.Paths.Kubelet)}, and restart the kubelet"),
+        .. Change.On(host.HasBackupTimer ? [host.Member] : [], "remove the backup timer; the backups stay"),
+    ];
+
+    private Task RequireQuorum(UninstallState state) => state.Effect is { KeepsQuorum: false } && !Context.Settings.MayLoseQuorum
+        ? throw new EtcdClusterException(EtcdError.RemovalBreaksQuorum, state.EffectText) { Subject = Topology }
+        : Task.CompletedTask;
+
+    private async Task<MemberState> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        Context.Events.Progress(member, "Looking");
+        HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
+        HostQuery<MemberState> state = MemberState.Query(Topology, member, KubeletOptions.Of(Topology, member));
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(Topology, member);
+        HostAnswer answer = await session.QueryAsync([state, etcd], cancellationToken);
+        return NextStartRule.ForRemoval(session.HostName, Topology, member, answer.Of(etcd)) is { } refusal ? throw refusal
+            : answer.Of(state);
+    }
+
+    private Task RemoveAsync(MemberState[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
+        hosts.Select(host => host.Member),
+        async (member, session, token) =>
+        {
+            EtcdMemberRemoval removal = await MemberRemover.RemoveAsync(
+                session, Topology, hosts.First(host => host.Member == member), Context.Settings.StopTimeout, Context.Log, token);
+            Context.Events.Detail(removal with { StagingPath = Context.StagingPath, QuorumEffect = removal.WasRunning ? effect : "" });
+        },
+        cancellationToken);
+}

@@ -1,0 +1,324 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Upgrade;
+
+/// <summary>What the operator asked of an upgrade. With neither version, it is the rollback of an unfinished upgrade.</summary>
+internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVersion, EtcdPlanSettings Install)
+{
+    /// <summary>True leaves one member at its version, so that a rollback stays possible.</summary>
+    public bool HoldLast { get; init; }
+
+    /// <summary>True allows etcd's downgrade to the previous minor version.</summary>
+    public bool MayDowngrade { get; init; }
+}
+
+/// <param name="Held">The member that keeps its version; null if none does.</param>
+/// <param name="FirstPlan">The install's plan for the first version; null if etcd's downgrade must be changed before there is one.</param>
+internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
+{
+    /// <summary>True if the cluster has the desired version, and no earlier run has left anything to finish.</summary>
+    public bool IsUpToDate { get; init; }
+
+    public bool IsHeldAt(EtcdTopology hop) => Held is not null && hop == Upgrade.Last;
+
+    public EtcdMember[] MembersOf(EtcdTopology hop) => [.. hop.Members.Where(m => !IsHeldAt(hop) || m.Name != Held!.Name)];
+}
+
+/// <summary>Upgrades, downgrades or rolls back etcd, version by version and one member at a time.</summary>
+internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest request) : Procedure<UpgradeState>(context)
+{
+    private EtcdMember? _held;
+
+    protected override ProcedurePlan Plan(UpgradeState state)
+    {
+        if (state.IsUpToDate)
+        {
+            return new($"{Topology} is up to date", []);
+        }
+
+        ClusterUpgrade upgrade = state.Upgrade;
+        string finish =
+            $"Update-EtcdCluster -EtcdVersion {ClusterUpgrade.VersionOf(upgrade.Last)}{(request.MayDowngrade ? " -Downgrade" : "")}";
+        Phase[] change =
+        [
+            new("record-upgrade", "Record the upgrade on the hosts, so that other commands know about it")
+            {
+                Pending = Change.On(Topology.Members, "record the unfinished upgrade"),
+                Apply = token => RecordAsync(upgrade, finish, token),
+            },
+            new Phase("cancel-downgrade", "Cancel etcd's downgrade")
+            {
+                Pending = Change.OnCluster("cancel the downgrade"),
+                Apply = token => SetDowngradeAsync(null, token),
+            }.When(upgrade.EndsDowngrade),
+            .. upgrade.Hops.TakeWhile((_, i) => i == 0 || !state.IsHeldAt(upgrade.Hops[i - 1])).SelectMany(hop => PhasesOf(state, hop)),
+        ];
+        string held = state.Held is null ? "" : $"; {state.Held} keeps its version";
+        return new($"Bring the members of {Topology} {upgrade.Description}{held}",
+        [
+            new("pull-images", "Pull the images on every host, and verify that their digests match")
+            {
+                Preconditions = [token => CompareDataAsync(state.View, token), _ => RequireOnlyEtcdChanges(state.FirstPlan)],
+                Pending = Change.On(Topology.Members, [.. upgrade.Hops.Select(hop => $"pull {EtcdImage.For(hop)}").Distinct()]),
+                Apply = token => upgrade.PullAsync(Context, token),
+            },
+            InstallPhase.Preflight(Context, Install(state, upgrade.Hops[0]), anyData: false).When(state.FirstPlan is not { IsEmpty: true }),
+
+            // An upgrade that was refused or put back has left nothing unfinished.
+            .. change.Select(phase => phase with { OnFailure = EndRecordIfOneVersionAsync }),
+            new("finish", "Compare the members' data, if all have the same version")
+            {
+                Pending = Change.On(Topology.Members, "delete the record of the upgrade, if all members have the same version"),
+                Apply = token => FinishAsync(state, token),
+            },
+        ]);
+    }
+
+    /// <exception cref="EtcdClusterException"><c>EtcdUpdateRefused</c>, <c>EtcdUpdateWindowClosed</c>.</exception>
+    protected override async Task<UpgradeState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        (ClusterView view, EtcdTopology desired) = await ObserveDesiredAsync(cancellationToken);
+        ClusterUpgrade upgrade = UpgradeOf(view);
+        var poll = new Poll(Context.Clock, Context.Settings.HealthTimeout, TimeSpan.FromSeconds(1));
+        while (upgrade.Starting is { } starting && !poll.IsExpired)
+        {
+            Context.Events.Progress(starting, "Waiting until it serves");
+            await poll.PauseAsync(cancellationToken);
+            upgrade = UpgradeOf(view = await ObserveClusterAsync(cancellationToken));
+        }
+
+        Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
+
+        // Holding the leader saves a leadership transfer. The choice must not follow the leader after it was confirmed.
+        IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.Others(view, upgrade.Last) : [];
+        _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
+        var state = new UpgradeState(upgrade, view, _held, null);
+        EtcdTopology first = upgrade.Hops[0];
+        if (upgrade.EndsDowngrade || upgrade.LowersDataBefore(first))
+        {
+            return state;
+        }
+
+        EtcdPlan? plan = (await new ClusterPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).Plan;
+        return state with
+        {
+            FirstPlan = plan,
+            IsUpToDate = plan is { IsEmpty: true } && upgrade.Hops.Count == 1 && _held is null && !Context.Staging.IsDowngrading
+                && (first.ImageTag, first.KubernetesVersion) == (Topology.ImageTag, Topology.KubernetesVersion)
+                && await OperationRecord.FindAsync(Context.Hosts, Topology.Members, OperationKind.Upgrade, cancellationToken) is [],
+        };
+
+        ClusterUpgrade UpgradeOf(ClusterView now) => new(now, desired, Context.StagingPath) { MayDowngrade = request.MayDowngrade };
+    }
+
+    private Phase[] PhasesOf(UpgradeState state, EtcdTopology hop)
+    {
+        ClusterUpgrade upgrade = state.Upgrade;
+        Version version = ClusterUpgrade.VersionOf(hop)!;
+
+        // A last hop with the same image changes only the manifest, for another Kubernetes version.
+        string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
+        EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
+        EtcdMember[] restarted =
+            [.. state.MembersOf(hop).Where(m => known?.Steps.Any(s => s.Member?.Name == m.Name && s.RestartsEtcd) != false)];
+        return
+        [
+            SafetySnapshot.Phase($"snapshot/{name}", Context, token => SafetySnapshot.SaveAsync(Context, null, token))
+                .When(restarted.Length > 0),
+            new Phase("enable-downgrade", $"Have etcd convert the data for version {version.ToString(2)}")
+            {
+                Pending = Change.OnCluster($"enable the downgrade to {version.ToString(2)}"),
+                Apply = token => SetDowngradeAsync(version, token),
+            }.When(upgrade.LowersDataBefore(hop)),
+            new($"restart-members/{name}", $"Restart one member at a time with etcd {version}, the leader last{RollbackNotice(state, hop)}")
+            {
+                Pending =
+                [
+                    .. Change.OnWorkstation("update the topology"),
+                    .. Change.On(state.MembersOf(hop), $"if they differ, write {MemberSteps.KubeadmConfigPath} and the backup timer"),
+                    .. Change.On(restarted, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(hop)}, and restart etcd"),
+                ],
+                Apply = token => UpgradeToAsync(state, hop, token),
+            },
+        ];
+    }
+
+    // The point of no return lies inside the phase: it is the restart of the last member with the old minor version.
+    private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
+        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop) ? ". After the last member, Undo-EtcdUpdate can NO LONGER ROLL BACK" : "";
+
+    private PlanRequest Install(UpgradeState state, EtcdTopology hop)
+        => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install);
+
+    private Task<ClusterView> ObserveClusterAsync(CancellationToken cancellationToken)
+        => Context.ObserveAsync(Context.Topology.Members, cancellationToken);
+
+    private async Task<(ClusterView View, EtcdTopology Desired)> ObserveDesiredAsync(CancellationToken cancellationToken)
+    {
+        if ((request.EtcdVersion ?? request.KubernetesVersion) is not null)
+        {
+            EtcdTopology desired = UpgradePath.Desired(Topology, request.EtcdVersion, request.KubernetesVersion);
+            return (await ObserveClusterAsync(cancellationToken), desired);
+        }
+
+        // Only the hosts of all members can show whether a rollback is possible.
+        await Task.WhenAll(Topology.Members.Select(m => Context.Hosts.OpenAsync(m, cancellationToken)));
+        ClusterView view = await ObserveClusterAsync(cancellationToken);
+        return ClusterUpgrade.Before(view, Context.Staging.IsDowngrading) is { } before ? (view, before)
+            : throw new EtcdClusterException(EtcdError.EtcdUpdateWindowClosed, Topology, ClusterUpgrade.Versions(view))
+            {
+                Subject = view.Quorum,
+            };
+    }
+
+    private void Require(IReadOnlyList<EtcdUpdateCheck> checks)
+    {
+        foreach (EtcdUpdateCheck check in checks.Where(c => c.Severity == EtcdCheckSeverity.Warning))
+        {
+            Context.Events.Warning($"{check.Finding.TrimEnd('.')}. {check.Remedy}");
+        }
+
+        if (checks.Where(c => c.Severity == EtcdCheckSeverity.Error).ToArray() is { Length: > 0 } errors)
+        {
+            string findings = string.Join("; ", errors.Select(e => e.Finding));
+            string remedies = string.Join(" ", errors.Select(e => e.Remedy));
+            throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, Topology, findings, remedies) { Subject = errors };
+        }
+    }
+
+    // The confirmed plan is about another version of etcd, and about nothing else on the hosts.
+    private Task RequireOnlyEtcdChanges(EtcdPlan? plan)
+    {
+        string others = string.Join("; ", (plan?.Steps ?? []).Where(s => s.HostName is not null
+            && s.Phase is not (EtcdPlanPhase.StaticPod or EtcdPlanPhase.BackupTimer)
+            && !s.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)));
+        if (others.Length > 0)
+        {
+            const string Remedy = "Record what the cluster was built with in the topology (caKeyHost, kubelet), or run "
+                + "Install-EtcdCluster first, which shows each of these changes and asks.";
+            string finding = $"the hosts differ in more than etcd: {others}";
+            throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, plan!.Topology, finding, Remedy) { Subject = plan };
+        }
+
+        return plan is { KeepsQuorum: false } && !Context.Settings.MayLoseQuorum
+            ? throw new EtcdPlanException(EtcdError.EtcdPlanBreaksQuorum, plan.Summary) { Subject = plan }
+            : Task.CompletedTask;
+    }
+
+    private Task CompareDataAsync(ClusterView view, CancellationToken cancellationToken)
+        => DataComparison.CheckOfOneVersionAsync(Context.Etcd, view, Context.Events.Warning, cancellationToken);
+
+    private Task RecordAsync(ClusterUpgrade upgrade, string finishCommand, CancellationToken cancellationToken)
+    {
+        // Undo-EtcdUpdate needs the direction, which etcd forgets.
+        Context.Staging.IsDowngrading = upgrade.LeadsDown(Context.Staging.IsDowngrading);
+        return OperationRecord.BeginAsync(Context.Hosts, OperationKind.Upgrade, finishCommand, cancellationToken);
+    }
+
+    private async Task EndRecordIfOneVersionAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdQuorumMember> members = (await ObserveClusterAsync(cancellationToken)).Quorum.Members;
+        if (members.Select(m => m.Health?.Version).Distinct().ToArray() is [not null]
+            && members.All(m => m.Health!.DowngradeTarget is null))
+        {
+            await OperationRecord.EndAsync(Context.Hosts, OperationKind.Upgrade, cancellationToken);
+        }
+    }
+
+    private async Task SetDowngradeAsync(Version? target, CancellationToken cancellationToken)
+    {
+        await ClusterDowngrade.SetAsync(Context.Etcd, Context.Topology, target, Context.Clock, cancellationToken);
+        if (target is not null)
+        {
+            Context.Events.Warning(
+                $"The cluster works as etcd {target.ToString(2)} from now on. Until the last member has it, Undo-EtcdUpdate takes that "
+                    + "back.");
+        }
+    }
+
+    private async Task UpgradeToAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
+    {
+        (ClusterUpgrade upgrade, bool isHeld) = (state.Upgrade, state.IsHeldAt(hop));
+        bool isDone;
+        try
+        {
+            isDone = await InstallAsync(state, hop, cancellationToken);
+        }
+        catch (EtcdHaException e) when (upgrade.LowersDataBefore(hop)
+            && e.Id is EtcdError.EtcdUpdateRefused or EtcdError.EtcdPlanBreaksQuorum)
+        {
+            // No member was changed.
+            await SetDowngradeAsync(null, cancellationToken);
+            Context.Events.Warning("etcd's downgrade is cancelled again.");
+            throw;
+        }
+
+        if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
+        {
+            Context.Events.Warning(
+                $"All members run the image {hop.ImageTag}, and the cluster does not work as that version yet: see Get-EtcdQuorum.");
+            isDone = hop == upgrade.Hops[^1];
+        }
+
+        if (!isDone)
+        {
+            string versions = ClusterUpgrade.Versions(await ObserveClusterAsync(cancellationToken));
+            throw new EtcdClusterException(EtcdError.EtcdUpdatePaused, Context.Topology, versions) { Subject = hop };
+        }
+
+        // A downgrade that was given up is over once all members have the same version again.
+        Context.Staging.IsDowngrading &= upgrade.LowersData || isHeld;
+    }
+
+    // Returns false if a host failed, which was reported.
+    private async Task<bool> InstallAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
+    {
+        var installer = new ClusterInstaller(
+            Context with { Topology = hop, Settings = Context.Settings with { ChecksV2Store = state.Upgrade.ChecksV2Store } });
+        EtcdRun? run = await installer.InstallAsync(
+            Install(state, hop), MayRunAsync, checkHosts: hop != state.Upgrade.Hops[0], Context.Events.Failed, cancellationToken);
+        if (run is null)
+        {
+            return false;
+        }
+
+        // Failed means that no host was changed.
+        if (run.Outcome != EtcdRunOutcome.Failed)
+        {
+            CaKeyPlacement.Record(run.Topology, run.StagingPath, Context.Events.Warning);
+            TopologyRecorder.RecordInFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
+            Topology = run.Topology;
+        }
+
+        Context.Events.Detail(run);
+        return run.Outcome is EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged;
+
+        async Task<bool> MayRunAsync(EtcdPlan plan)
+        {
+            await RequireOnlyEtcdChanges(plan);
+            return true;
+        }
+    }
+
+    private async Task FinishAsync(UpgradeState state, CancellationToken cancellationToken)
+    {
+        await EndRecordIfOneVersionAsync(cancellationToken);
+        if (state.Held is { } held)
+        {
+            Context.Events.Warning(
+                $"{held} keeps its version: Undo-EtcdUpdate brings the others back, and the same command without -HoldLast ends the "
+                    + "update.");
+            return;
+        }
+
+        Context.Staging.IsDowngrading = false;
+        await CompareDataAsync(await ObserveClusterAsync(cancellationToken), cancellationToken);
+    }
+}

@@ -1,0 +1,179 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Staging;
+
+namespace EtcdHa.Core.Tests.Engine;
+
+public sealed class RunnerTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly List<string> _calls = [];
+
+    private ClusterContext Context => new(Make.Topology(), _folder["staging"], new ClusterHosts(null!, null!), new FakeHealth());
+
+    [Fact]
+    public async Task All_preconditions_come_before_the_confirmation_and_again_under_the_locks()
+    {
+        EtcdOperation run = await RunAsync(_ => [Changing("a"), Changing("b") with { Preconditions = [Step("check b")], Verify = Step("verify b") }]);
+
+        Assert.Equal(["observe", "check b", "confirm", "lock", "observe", "check b", "apply a", "apply b", "verify b"], _calls);
+        Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
+        EtcdRunJournal journal = Assert.Single(WorkstationJournal.Read(_folder["staging"]));
+        Assert.Equal((EtcdRunState.Completed, 2), (journal.State, journal.Steps.Count(step => step.Succeeded)));
+    }
+
+    [Fact]
+    public async Task Preconditions_that_fail_are_reported_together_and_nothing_is_locked_or_written()
+    {
+        EtcdOperation run = await RunAsync(context =>
+        [
+            Changing("a") with { Preconditions = [Fail(EtcdError.EtcdStillServes)] },
+            Changing("b") with { Preconditions = [_ => ReportHost(context)] },
+        ]);
+
+        Assert.Equal(["EtcdStillServes", "EtcdMemberServes"], run.ErrorIds());
+        Assert.Equal(EtcdRunOutcome.Refused, run.Outcome);
+        Assert.Equal(["observe"], _calls);
+        Assert.False(Directory.Exists(_folder["staging"]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_phase_that_throws_or_reports_a_host_ends_the_run_with_what_was_done(bool throws)
+    {
+        EtcdOperation run = await RunAsync(context =>
+        [
+            Changing("a"),
+            Changing("b") with { Apply = throws ? Fail(EtcdError.EtcdMemberServes) : _ => ReportHost(context), Verify = Step("verify b"), OnFailure = Step("undo b") },
+            Changing("c"),
+        ]);
+
+        Assert.Equal(["apply a", "undo b"], _calls.TakeLast(2));
+        Assert.Equal([EtcdPhaseOutcome.Completed, EtcdPhaseOutcome.Failed, EtcdPhaseOutcome.NotStarted], run.Phases.Select(phase => phase.Outcome));
+        Assert.Equal((EtcdRunOutcome.Failed, true), (run.Outcome, run.Quorum?.HasQuorum));
+        Assert.Equal(EtcdRunState.Failed, WorkstationJournal.Read(_folder["staging"])[0].State);
+    }
+
+    [Fact]
+    public async Task A_change_that_was_not_confirmed_is_refused_and_one_that_is_no_longer_needed_is_left_out()
+    {
+        EtcdOperation grown = await RunAsync(_ => [Changing("a"), Changing("b").When(_calls.Contains("confirm"))]);
+        _calls.Clear();
+        EtcdOperation shrunk = await RunAsync(_ => [Changing("a"), Changing("b").When(!_calls.Contains("confirm"))]);
+
+        Assert.Equal((EtcdRunOutcome.Refused, "PlanChanged"), (grown.Outcome, Assert.Single(grown.ErrorIds())));
+        Assert.Equal((EtcdRunOutcome.Completed, "a"), (shrunk.Outcome, Assert.Single(shrunk.Phases).Id));
+    }
+
+    [Fact]
+    public async Task With_nothing_to_change_nothing_is_asked_or_locked()
+    {
+        EtcdOperation run = await RunAsync(_ => [Changing("a").When(false)]);
+
+        Assert.Equal(EtcdRunOutcome.Unchanged, run.Outcome);
+        Assert.Equal(["observe"], _calls);
+    }
+
+    [Fact]
+    public async Task A_host_that_was_left_out_makes_the_run_an_error_after_all_phases()
+    {
+        Failure leftOut = new(new EtcdClusterException(EtcdError.EtcdMemberServes, "infra1"));
+
+        EtcdOperation run = await Context.RunAsync(context => new Listed(context, () => Plan([Changing("a")]) with { LeftOut = [leftOut] }));
+
+        Assert.Equal((EtcdRunOutcome.Partial, "EtcdMemberServes", "apply a"), (run.Outcome, Assert.Single(run.ErrorIds()), _calls[^1]));
+    }
+
+    [Fact]
+    public async Task An_error_that_must_not_stop_the_run_fails_its_phase_and_the_next_phase_runs()
+    {
+        EtcdOperation run = await RunAsync(context =>
+        [
+            Changing("a") with { Verify = token => Task.Run(() => context.Events.Incomplete(new EtcdClusterException(EtcdError.EtcdMemberServes, "infra0")), token) },
+            Changing("b"),
+        ]);
+
+        Assert.Equal([EtcdPhaseOutcome.Failed, EtcdPhaseOutcome.Completed], run.Phases.Select(phase => phase.Outcome));
+        Assert.Equal((EtcdRunOutcome.Partial, "EtcdMemberServes"), (run.Outcome, Assert.Single(run.ErrorIds())));
+    }
+
+    [Fact]
+    public async Task After_Ctrl_C_no_further_phase_starts_and_the_staging_folder_is_unlocked()
+    {
+        using var stop = new CancellationTokenSource();
+        Phase[] phases = [Changing("a") with { Apply = _ => stop.CancelAsync(), OnFailure = Step("undo a") }, Changing("b")];
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => Runner.RunAsync(Context.WithRun(), context => new Listed(context, () => Plan(phases)), _ => Task.FromResult(true), stop.Token));
+
+        Assert.Equal("observe", _calls[^1]);
+        Assert.Equal(EtcdRunState.Stopped, WorkstationJournal.Read(_folder["staging"])[0].State);
+        Assert.False(StagingLock.IsHeld(_folder["staging"]));
+    }
+
+    [Fact]
+    public async Task WhatIf_gets_the_phases_their_hosts_and_the_point_of_no_return_and_changes_nothing()
+    {
+        string shown = "";
+        Phase[] phases =
+        [
+            new("check", "Check it") { Verify = Step("verify") },
+            Changing("swap") with { Pending = Change.OnHosts(["infra0", "infra1"], "stop etcd"), IsPointOfNoReturn = true },
+        ];
+
+        Assert.Null(await Context.RunAsync(context => new Listed(context, () => Plan(phases)), plan => Task.FromResult((shown = plan) == "")));
+
+        Assert.Equal(
+            """
+            Test.
+
+             1. check: Check it
+             2. swap: Change it
+                  infra0, infra1: stop etcd
+                  NO ROLLBACK is possible once this phase has started.
+
+            """.ReplaceLineEndings("\n"),
+            shown);
+        Assert.Equal(["observe"], _calls);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static PhaseStep Fail(EtcdError error) => _ => throw new EtcdClusterException(error, "infra0");
+
+    private static Task ReportHost(ClusterContext context)
+    {
+        context.Events.HostFailed(context.Topology.Members[0], new EtcdClusterException(EtcdError.EtcdMemberServes, "infra0"));
+        return Task.CompletedTask;
+    }
+
+    private PhaseStep Step(string name) => _ =>
+    {
+        _calls.Add(name);
+        return Task.CompletedTask;
+    };
+
+    private Phase Changing(string id) => new(id, "Change it") { Pending = Change.OnCluster(id), Apply = Step($"apply {id}") };
+
+    private ProcedurePlan Plan(Phase[] phases)
+    {
+        _calls.Add("observe");
+        return new("Test", phases) { Lock = Step("lock") };
+    }
+
+    private Task<EtcdOperation> RunAsync(Func<ClusterContext, Phase[]> phases) => Context.RunAsync(
+        context => new Listed(context, () => Plan(phases(context))),
+        _ =>
+        {
+            _calls.Add("confirm");
+            return Task.FromResult(true);
+        });
+
+    private sealed class Listed(ClusterContext context, Func<ProcedurePlan> plan) : Procedure(context)
+    {
+        public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(plan());
+    }
+}
