@@ -1,0 +1,218 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Interrupts a procedure at the start of each of its phases, which is also the end of the phase before, and twice inside each.
+/// SIGKILL and Ctrl+C take turns. After each interruption, the same command runs from a copy of the operator's folder. The phases are
+/// read from the runner's output, so a new phase is tested without a change here.</summary>
+[Collection<OwnCluster>]
+public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposable
+{
+    // The number of verbose lines after the start of a phase.
+    private static readonly int[] Moments = [0, 1, 5];
+
+    private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts(4) : [];
+    private readonly List<string> _keys = [];
+    private OperatorFolder _folder = null!;
+
+    [LabFact]
+    [Soak]
+    public async Task Fault37_An_interrupted_CA_rotation_resumes()
+    {
+        Build();
+        string oldCa = _hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.crt");
+
+        await InterruptAsync("Update-EtcdCertificateAuthority", [0, 1, 2], minHealthy: 2);
+
+        Assert.NotEqual(oldCa, _hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.crt"));
+        Assert.All(_hosts.Take(3), host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task Fault35_An_interrupted_renewal_resumes()
+    {
+        Build();
+        string[] processes = [.. _hosts.Select(host => host.Processes())];
+
+        await InterruptAsync("Update-EtcdCertificate -AddSan etcd.example.com", [0, 1, 2], minHealthy: 3);
+
+        Assert.Equal(processes, _hosts.Select(host => host.Processes()));
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task Fault23_An_interrupted_upgrade_resumes()
+    {
+        Build("3.5.16-0");
+
+        await InterruptAsync("Update-EtcdCluster -EtcdVersion 3.5.30", [0, 1, 2], minHealthy: 2);
+
+        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], _folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task Fault18_An_interrupted_repair_resumes()
+    {
+        Build();
+        LoseData(_hosts[2]);
+
+        await InterruptAsync("Repair-EtcdMember -Member infra2", [0, 1], minHealthy: 2, "EtcdMemberServes");
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task An_interrupted_addition_and_removal_resume()
+    {
+        Build();
+
+        await InterruptAsync($"Add-EtcdMember infra3={_hosts[3].Address}", [0, 1], minHealthy: 2, "EtcdMemberExists");
+        Assert.Equal(4, Voters());
+        await InterruptAsync("Remove-EtcdMember -Member infra2", [0, 1], minHealthy: 2, "MemberNotFound");
+
+        Assert.Equal(3, Voters());
+        _hosts[2].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task An_interrupted_rename_resumes()
+    {
+        Build();
+
+        await InterruptAsync("Rename-EtcdMember -Member infra2 -NewName etcd-c", [0, 1], minHealthy: 2, "MemberNotFound");
+
+        Assert.Contains("--name=etcd-c", _hosts[2].Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal);
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task An_interrupted_restart_and_defragmentation_resume()
+    {
+        Build();
+
+        await InterruptAsync("Restart-EtcdMember", [0, 1, 2], minHealthy: 2);
+        await InterruptAsync("Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -PauseSec 0 -Offline", [0, 1, 2], minHealthy: 2);
+    }
+
+    [LabFact]
+    [Soak]
+    public void Fault73_An_interrupted_restore_resumes()
+    {
+        Build();
+        Write();
+        LoseData(_hosts[1], _hosts[2]);
+
+        // Once the working files are gone, the restored cluster is an ordinary healthy cluster.
+        Interrupt("Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'", () => { }, "EtcdStillServes");
+
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
+    public void An_interrupted_uninstall_resumes()
+    {
+        Build();
+
+        Interrupt("Uninstall-EtcdCluster", () => { });
+
+        Assert.All(_hosts.Take(3), host => host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /var/lib/etcd/member && ls -d /var/lib/etcd.*/member"));
+    }
+
+    public void Dispose() => _folder?.Dispose();
+
+    private static void LoseData(params LabHost[] hosts) => Parallel.ForEach(hosts, host => host.Root(
+        "rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member"));
+
+    // "[3/9] swap-data: Verify again …"
+    [GeneratedRegex(@"^\[\d+/\d+\] (?<id>\S+): ", RegexOptions.None, 1000)]
+    private static partial Regex PhaseStart();
+
+    private void Build(string imageTag = "$lab.ImageTag")
+        => _folder = OperatorFolder.Build(Path.Combine(clusters.Reset(), "operator"), imageTag: imageTag, kubernetesVersion: "v1.31.14");
+
+    private int Voters() => _folder.Succeed("T | Get-EtcdQuorum").As<EtcdQuorum>().Single().Voters;
+
+    private void Write()
+    {
+        _keys.Add($"acknowledged-{_keys.Count:000}");
+        _hosts[0].Ctl($"for try in $(seq 60); do ctl put {_keys[^1]} yes && exit 0; sleep 0.5; done; exit 1");
+    }
+
+    // The watched members must accept writes throughout.
+    private async Task InterruptAsync(string command, int[] watched, int minHealthy, string? finishedError = null)
+    {
+        await using (ClusterWatch watch = await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(_folder.Path)!))
+        {
+            Interrupt(command, Write, finishedError);
+            Assert.True(watch.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, watch.Seen().ToString());
+        }
+
+        RequireEndState();
+    }
+
+    // The finished error is the one with which the command refuses to run once its work is done.
+    private void Interrupt(string command, Action beforeRun, string? finishedError = null)
+    {
+        HashSet<(string Phase, int Moment)> visited = [];
+        while (true)
+        {
+            beforeRun();
+            (bool wasInterrupted, string error) = Run(command, visited);
+            if (!wasInterrupted)
+            {
+                Assert.True(error.Length == 0 || error.StartsWith(finishedError + ",", StringComparison.Ordinal), error);
+                Assert.NotEmpty(visited);
+                return;
+            }
+
+            using OperatorFolder lost = _folder;
+            _folder = lost.Copy("+");
+            Directory.Delete(lost.Path, recursive: true);
+            _folder.Succeed("T | Unlock-EtcdHost | Out-Null");
+
+            // A host that is being added or removed is not in the topology.
+            Parallel.ForEach(_hosts, host => host.Root("[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock"));
+        }
+    }
+
+    private (bool WasInterrupted, string Error) Run(string command, HashSet<(string, int)> visited)
+    {
+        using Process process = _folder.Start($$"""
+            try { T | {{command}} -Verbose 3>$null 4>&1 6>$null | ForEach-Object { [Console]::WriteLine("$_") } }
+            catch { [Console]::Error.WriteLine("$($_.FullyQualifiedErrorId) $_") }
+            """);
+        Task<string> errors = process.StandardError.ReadToEndAsync();
+        (string? phase, int moment) = (null, 0);
+        while (process.StandardOutput.ReadLine() is { } line)
+        {
+            (phase, moment) = PhaseStart().Match(line) is { Success: true } start ? (start.Groups["id"].Value, 0) : (phase, moment + 1);
+            bool isResult = line.EndsWith(": Completed", StringComparison.Ordinal);
+            if (phase is not null && !isResult && Moments.Contains(moment) && visited.Add((phase, moment)))
+            {
+                string signal = visited.Count % 2 == 0 ? "KILL" : "INT";
+                process.Signal(signal);
+                TestContext.Current.TestOutputHelper?.WriteLine($"SIG{signal} in {phase}: {line}");
+                process.StandardOutput.ReadToEnd();
+                process.WaitForExit();
+                return (true, "");
+            }
+        }
+
+        process.WaitForExit();
+        return (false, errors.Result);
+    }
+
+    private void RequireEndState()
+    {
+        Assert.All(_folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Equal(EtcdMemberState.Serving, member.State));
+        Assert.All(_folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => Assert.Equal(EtcdDataState.Same, row.State));
+        Assert.Equal(_keys, _hosts[0].Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        _folder.RequireNoDrift();
+    }
+}
