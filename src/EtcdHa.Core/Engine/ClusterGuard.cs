@@ -132,7 +132,7 @@ internal sealed class ClusterGuard(
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
             InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
         };
-        StagedFacts local = ReadStagingFolder() with { Topology = staged };
+        StagedFacts local = ReadStagingFolder(staged);
         ClusterFacts facts = await WithMemberListAsync(
             new(known, local, [.. found.OfType<InspectedHost>()], clock.GetUtcNow()), cancellationToken);
         return facts with
@@ -142,20 +142,26 @@ internal sealed class ClusterGuard(
         };
     }
 
-    private StagedFacts ReadStagingFolder()
+    private StagedFacts ReadStagingFolder(EtcdTopology? staged)
     {
         var folder = new StagingFolder(stagingPath);
         return new(stagingPath)
         {
+            Topology = staged,
             HasCaKey = File.Exists(folder.CaKeyPath),
             IsRotatingCa = new StagedRotation(folder).Begun is not null,
             Ca = StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
             Leaves = (from member in topology.Members
                       from name in KubeadmCertificates.LeafNames
-                      let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(member, name))
+                      let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(StagedAs(member), name))
                       where certificate is not null
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
+
+        // An interrupted rename has staged the member's newest certificates under the new name.
+        EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsAimedAt(member)
+            && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
+            && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 
     // Only members that are seen to run are queried, so a host that is down costs no further timeout.

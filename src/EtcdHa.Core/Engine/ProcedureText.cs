@@ -18,9 +18,10 @@ internal static class ProcedureText
     private const string Indent = "      ";
 
     /// <summary>The plan for -WhatIf and the confirmation. Hosts with the same change share a line.</summary>
-    public static string Plan(ProcedurePlan plan) => string.Join('\n', (string[])
+    public static string Plan(ProcedurePlan plan, ClusterContext context) => string.Join('\n', (string[])
     [
         plan.Summary + ".",
+        "Members: " + string.Join(", ", context.Topology.Members.Select(member => WithHost(member, context))),
         "",
         .. plan.Phases.SelectMany((phase, index) => Lines(phase, index + 1)),
         .. plan.LeftOut.Select(failure => $"\nLeft out: {failure.Message}"),
@@ -36,6 +37,19 @@ internal static class ProcedureText
                 + "Fix the cause, then run the same command again to resume.",
             _ => "All other changes were made.",
         }));
+
+    private static string WithHost(EtcdMember member, ClusterContext context)
+    {
+        try
+        {
+            return $"{member} ({context.Hosts.NameOf(member)})";
+        }
+        catch (EtcdSshException)
+        {
+            // The SSH settings of this host are invalid. A phase that needs the host reports that.
+            return $"{member} ({member.Address})";
+        }
+    }
 
     private static IEnumerable<string> Lines(Phase phase, int number) =>
     [

@@ -74,7 +74,7 @@ internal sealed class Runner
             return AddDeferredFailures(shown) ? EtcdRunOutcome.Refused : EtcdRunOutcome.Unchanged;
         }
 
-        if (!await confirm(ProcedureText.Plan(shown)))
+        if (!await confirm(ProcedureText.Plan(shown, _context)))
         {
             return AddDeferredFailures(shown) ? EtcdRunOutcome.Refused : null;
         }

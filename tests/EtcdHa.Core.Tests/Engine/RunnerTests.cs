@@ -11,7 +11,7 @@ public sealed class RunnerTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly List<string> _calls = [];
 
-    private ClusterContext Context => new(Make.Topology(), _folder["staging"], new ClusterHosts(null!, null!), new FakeHealth());
+    private ClusterContext Context => new(Make.Topology(), _folder["staging"], new ClusterHosts(null!, member => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.Zero)), new FakeHealth());
 
     [Fact]
     public async Task All_preconditions_come_before_the_confirmation_and_again_under_the_locks()
@@ -129,6 +129,7 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(
             """
             Test.
+            Members: infra0 (ubuntu@10.0.0.6), infra1 (ubuntu@10.0.0.7), infra2 (ubuntu@10.0.0.8)
 
              1. check: Check it
              2. swap: Change it

@@ -78,6 +78,22 @@ public sealed class ApprovedViewTests
         ["topology"] = [Topology],
         ["health"] = [.. Health],
         ["plan"] = [Plan],
+        ["operation"] =
+        [
+            new EtcdOperation
+            {
+                RunId = "20261218T170000Z-0123abcd",
+                Command = "Update-EtcdCertificate",
+                Topology = Topology,
+                StagingPath = "/home/ada/etcd-staging",
+                Outcome = EtcdRunOutcome.Completed,
+                Phases = [],
+                Details = [Members[0], Health[0], Health[1]],
+                Errors = [],
+                StartedAt = DateTimeOffset.UnixEpoch,
+                Duration = TimeSpan.FromSeconds(3),
+            },
+        ],
         ["run"] =
         [
             new EtcdRun

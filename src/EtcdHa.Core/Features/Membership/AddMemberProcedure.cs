@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Membership;
 /// <param name="HasOldData">True if the host has the data of a removed member of this cluster, which etcd would never accept.</param>
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
-    /// <summary>True if an earlier run has started the member.</summary>
-    public bool IsStarted { get; init; }
+    /// <summary>True if an earlier run has passed the preflight. The host that it left half configured would not pass again.</summary>
+    public bool IsResumed { get; init; }
 }
 
 /// <summary>Adds a member to a running cluster.</summary>
@@ -25,8 +25,8 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
                 + "by itself. Once there are three members, run Install-EtcdCluster -DisableBootstrap.";
         return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
         [
-            joining.Preflight(isCleared: state.HasOldData).When(!state.IsStarted),
-            RecordChange($"Add-EtcdMember '{member.Name}={member.Address}'") with
+            joining.Preflight(isCleared: state.HasOldData).When(!state.IsResumed),
+            RecordChange(FinishCommand(member)) with
             {
                 Preconditions =
                 [
@@ -71,7 +71,10 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         bool isListed = list.Find(added) is not null;
         return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), list.Cluster.Members.Count)
         {
-            IsStarted = list.Find(added) is { } listed && listed.Name != listed.Id,
+            IsResumed = (list.Find(added) is { } listed && listed.Name != listed.Id)
+                || (isListed && await joining.IsRecordedAsync(FinishCommand(added), cancellationToken)),
         };
     }
+
+    private static string FinishCommand(EtcdMember member) => $"Add-EtcdMember '{member.Name}={member.Address}'";
 }

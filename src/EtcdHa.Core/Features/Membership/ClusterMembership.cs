@@ -89,6 +89,11 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : throw new EtcdTimeoutException(EtcdError.EtcdNotBack, Member, context.Settings.HealthTimeout.TotalSeconds, why);
     }
 
+    /// <summary>Whether the member's host records an unfinished change with this finishing command.</summary>
+    public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
+        => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
+            .Contains(finishCommand);
+
     /// <summary>Whether the member's host has data of this cluster.</summary>
     public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)
         => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner

@@ -19,7 +19,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
                 + $"backup. The removed host still has a copy under {state.Desired.CertificatesDirectory}*: delete that copy. To put the "
                 + "key on another member, set caKeyHost and run Install-EtcdCluster.";
         return new(
-            $"Remove {member} ({Context.Hosts.NameOf(member)}) from {Context.Topology} for good: {SizeOf(state.Desired)}; API servers must "
+            $"Remove {member} from {Context.Topology} for good: {SizeOf(state.Desired)}; API servers must "
                 + $"no longer name {member.ClientUrl(Context.Topology)} in --etcd-servers"
                 + (HasCaKey ? "; no member has the CA key afterwards" : ""),
         [

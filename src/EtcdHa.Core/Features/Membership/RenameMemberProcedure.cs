@@ -8,7 +8,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
     : MembershipProcedure<ClusterMembership>(context)
 {
     protected override ProcedurePlan Plan(ClusterMembership state) => new(
-        $"Rename {member} ({Context.Hosts.NameOf(member)}) to {state.Member}, with new certificates and one restart",
+        $"Rename {member} to {state.Member}, with new certificates and one restart",
         [
             RecordChange($"Rename-EtcdMember -Member {member} -NewName {state.Member}") with
             {

@@ -2,7 +2,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
@@ -17,6 +16,9 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
 
     /// <summary>True if an earlier run has started the new member, so that only the end of the join is left.</summary>
     public bool IsStarted { get; init; }
+
+    /// <summary>True if an earlier run has added the learner. The host that it left half configured would not pass again.</summary>
+    public bool HasPassedPreflight { get; init; }
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
 
@@ -59,7 +61,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ];
         return new(Summary(state),
         [
-            joining.Preflight(isCleared: true).When(!state.IsStarted),
+            joining.Preflight(isCleared: true).When(!state.IsStarted && !state.HasPassedPreflight),
 
             // Until the member votes again, one more failure may cost the quorum.
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
@@ -94,24 +96,27 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             throw list.Differs($"{there.Name} is at {repaired.Address}");
         }
 
-        // A healthy member whose host records this repair was promoted by a run that did not reach its end.
-        bool isHealthy = old is { Service: EtcdMemberService.Serving };
-        bool hasOtherData = isHealthy && await HasOtherDataAsync(cancellationToken);
-        if (isHealthy && !hasOtherData && !await IsRecordedAsync(repaired, cancellationToken))
-        {
-            throw new EtcdClusterException(EtcdError.EtcdMemberServes, member.Name) { Subject = old };
-        }
-
         if (repaired.Address == member.Address)
         {
             await Context.Hosts.RedirectAsync(member, repaired);
         }
 
         ClusterMembership joining = For(desired, repaired);
+        bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
+
+        // A healthy member whose host records this repair was promoted by a run that did not reach its end.
+        bool isHealthy = old is { Service: EtcdMemberService.Serving };
+        bool hasOtherData = isHealthy && await HasOtherDataAsync(cancellationToken);
+        if (isHealthy && !hasOtherData && !(isRecorded && there == old))
+        {
+            throw new EtcdClusterException(EtcdError.EtcdMemberServes, member.Name) { Subject = old };
+        }
+
         await joining.RequireNotForeignAsync(cancellationToken);
         return new(For(list.Current, member), joining, old ?? there)
         {
             HasOtherData = hasOtherData,
+            HasPassedPreflight = isRecorded && there is { IsLearner: true },
             IsStarted = there is not null && ClusterView.Works(there) && !hasOtherData,
             WithoutCertificates = await MemberCertificatesPhase.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
         };
@@ -119,10 +124,6 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
 
     private string FinishCommand(EtcdMember repaired)
         => $"Repair-EtcdMember -Member {member}{(repaired.Address == member.Address ? "" : $" -Address {repaired.Address}")}";
-
-    private async Task<bool> IsRecordedAsync(EtcdMember repaired, CancellationToken cancellationToken) => repaired.Address == member.Address
-        && (await OperationRecord.FindAsync(Context.Hosts, [repaired], OperationKind.MemberChange, cancellationToken))
-            .Contains(FinishCommand(repaired));
 
     private string Summary(RepairMemberState state)
     {

@@ -82,16 +82,20 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Verify = token => Restore.VerifyAsync(state, token),
             },
-            new("restart-api-servers", $"Restart the topology's API servers one at a time, to empty their caches{_apiServers.OutageNotice}")
+            new Phase("restart-api-servers", $"Restart one API server at a time, to empty its cache{_apiServers.OutageNotice}")
             {
                 Pending = Change.OnHosts(_apiServers.RestartableHosts, "restart the API server"),
                 Apply = _apiServers.RestartAsync,
                 Verify = _ => ReportApiServers(),
-            },
+            }.When(_apiServers.RestartableHosts.Any() || _apiServers.Failure is not null),
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
-                Apply = token => Restore.CleanUpAsync(state, Topology, token),
+                Apply = token =>
+                {
+                    Context.Events.Warning(_apiServers.Advice);
+                    return Restore.CleanUpAsync(state, Topology, token);
+                },
             },
         ]);
     }
@@ -116,7 +120,6 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     // A problem with the control plane must not keep the restore of etcd from finishing.
     private Task ReportApiServers()
     {
-        Context.Events.Warning(_apiServers.Advice);
         if (_apiServers.Failure is { } failure)
         {
             Context.Events.Incomplete(failure);

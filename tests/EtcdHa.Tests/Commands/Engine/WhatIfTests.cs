@@ -66,11 +66,10 @@ public sealed class WhatIfTests : CommandTest
         Run(Unreachable);
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | {step} -WhatIf").Output);
-        Assert.Equal(3, Session.Host.Lines.Count);
         Assert.All(new[] { 0, 1, 2 }, i =>
         {
-            Assert.Contains($"infra{i} (ubuntu@127.0.0.1:{i + 1})", Session.Host.Lines[i], StringComparison.Ordinal);
-            Assert.Contains(effect, Session.Host.Lines[i], StringComparison.Ordinal);
+            string line = Assert.Single(Session.Host.Lines, l => l.Contains($"infra{i} (ubuntu@127.0.0.1:{i + 1})", StringComparison.Ordinal));
+            Assert.Contains(effect, line, StringComparison.Ordinal);
         });
         Assert.Equal(before, Folder.Tree());
     }
