@@ -1,3 +1,5 @@
+using System.Runtime.ExceptionServices;
+
 namespace EtcdHa.Core.Engine;
 
 /// <summary>Where work on a whole cluster says what happens. Called from any thread, never with a secret.</summary>
@@ -13,11 +15,11 @@ internal record RunEvents
     /// <summary>A member's host failed; the others go on.</summary>
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
-    /// <summary>A check of the whole cluster failed; the step goes on.</summary>
-    public Action<Exception> Failed { get; init; } = _ => { };
+    /// <summary>A check of the whole cluster failed; the step goes on. Outside the runner, this throws.</summary>
+    public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>Something failed that must not stop the procedure, and that running it again would not fix.</summary>
-    public Action<Exception> Incomplete { get; init; } = _ => { };
+    public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>A row for <see cref="EtcdOperation.Details"/>.</summary>
     public Action<object> Detail { get; init; } = _ => { };

@@ -37,7 +37,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Replace the CA</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority</code>
-/// <para>All three passes, one row a pass and member.</para>
+/// <para>Shows the plan, asks once, and runs all three passes.</para>
 /// </example>
 /// <example>
 /// <summary>Pass by pass</summary>

@@ -28,7 +28,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Renew all certificates</summary>
 /// <code>$topology | Update-EtcdCertificate</code>
-/// <para>All four of every member; one row a certificate.</para>
+/// <para>Renews all four certificates of every member.</para>
 /// </example>
 /// <example>
 /// <summary>Renew in time, every night</summary>

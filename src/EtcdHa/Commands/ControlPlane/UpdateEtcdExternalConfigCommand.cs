@@ -29,7 +29,7 @@ namespace EtcdHa.Commands;
 /// <summary>Once a member was added</summary>
 /// <code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology;
 /// $topology | Update-EtcdExternalConfig</code>
-/// <para>One row a host, and one for kubeadm's configuration.</para>
+/// <para>Updates each API server, and then kubeadm's configuration.</para>
 /// </example>
 /// <example>
 /// <summary>See first what would change</summary>

@@ -54,22 +54,19 @@ internal sealed class ClusterWork(
         Ssh = new(connector, targets),
     };
 
-    /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
-    public ClusterGuard? Guard { get; private set; }
-
     /// <summary>Passes the cluster guard. Afterwards <see cref="Topology"/> has the ID of a cluster that has been bootstrapped.</summary>
     /// <param name="run">The run that completes the bookkeeping of earlier runs; null if nothing may be written, as with -WhatIf.</param>
     /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
-        Guard = new(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
-        await Guard.CheckAsync(cancellationToken);
+        var guard = new ClusterGuard(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
+        await guard.CheckAsync(cancellationToken);
         if (run is not null)
         {
-            await Guard.SettleAsync(RunOf(run.On(topology)), cancellationToken);
+            await guard.SettleAsync(RunOf(run.On(topology)), cancellationToken);
         }
 
-        topology = Guard.Topology;
+        topology = guard.Topology;
     }
 
     /// <summary>Told what happens: verbose text, warnings, progress, and an error for a host that failed.</summary>
