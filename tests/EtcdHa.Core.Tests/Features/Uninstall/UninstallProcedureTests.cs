@@ -5,7 +5,7 @@ using EtcdHa.Core.Tests.Engine;
 namespace EtcdHa.Core.Tests.Features.Uninstall;
 
 [Integration]
-public sealed class ClusterRemovalTests
+public sealed class UninstallProcedureTests
 {
     [Fact]
     public async Task An_etcd_that_began_to_run_while_the_question_was_open_is_not_ended_unasked()
