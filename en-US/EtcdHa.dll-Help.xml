@@ -26405,7 +26405,7 @@
         <maml:title>---------- Example 1: Renew all certificates ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificate</dev:code>
         <dev:remarks>
-          <maml:para>All four of every member; one row a certificate.</maml:para>
+          <maml:para>Renews all four certificates of every member.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27030,7 +27030,7 @@
         <maml:title>---------- Example 1: Replace the CA ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificateAuthority</dev:code>
         <dev:remarks>
-          <maml:para>All three passes, one row a pass and member.</maml:para>
+          <maml:para>Shows the plan, asks once, and runs all three passes.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -28108,7 +28108,7 @@
         <maml:title>---------- Example 1: Once a member was added ----------</maml:title>
         <dev:code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology; $topology | Update-EtcdExternalConfig</dev:code>
         <dev:remarks>
-          <maml:para>One row a host, and one for kubeadm's configuration.</maml:para>
+          <maml:para>Updates each API server, and then kubeadm's configuration.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>

@@ -28,10 +28,10 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
     protected Phase RecordChange(string finishCommand)
         => new("record-change", "Record the change on the hosts, so that other commands know about it")
-    {
-        Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
-        Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
-    };
+        {
+            Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
+            Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
+        };
 
     /// <summary>A learner does not count for the quorum, so the cluster is not at risk until the member has caught up.</summary>
     /// <param name="isListed">True if an earlier run has added the member.</param>
