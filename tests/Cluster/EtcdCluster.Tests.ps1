@@ -68,7 +68,7 @@ Describe 'A change' -Tag Changing {
     }
 
     It 'restarts one member after the other, and the cluster serves on' {
-        (Restart-EtcdMember $Topology @staging -Confirm:$false).Details.Status | Sort-Object -Unique | Should -Be 'Restarted'
+        (Restart-EtcdMember $Topology @staging -Confirm:$false 6>$null).Details.Status | Sort-Object -Unique | Should -Be 'Restarted'
         Test-EtcdClusterHealth $Topology @staging -Quiet | Should -BeTrue
     }
 }
