@@ -131,7 +131,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                await shell().RunAsync(Script("keep the lock", HostLockScript.Beat(run)), cancellationToken);
+                // A heartbeat that has started is not cancelled: the release must not overlap with the stopping of its script.
+                await shell().RunAsync(Script("keep the lock", HostLockScript.Beat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {

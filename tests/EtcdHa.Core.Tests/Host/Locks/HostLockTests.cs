@@ -255,6 +255,35 @@ public sealed class HostLockTests
     }
 
     [Fact]
+    public async Task The_release_waits_for_a_heartbeat_that_has_started_and_does_not_cancel_it()
+    {
+        (TaskCompletionSource started, TaskCompletionSource answered) = (new(), new());
+        (int scripts, bool wasCancelled) = (0, false);
+        FakeSshTransport transport = new(async (command, token) =>
+        {
+            if (Interlocked.Increment(ref scripts) == 2)
+            {
+                started.SetResult();
+                await answered.Task;
+                wasCancelled = token.IsCancellationRequested;
+            }
+
+            return FakeSshTransport.Framed(command, 0, HostLockScript.Begun + "\n", "");
+        });
+        RemoteShell shell = new(transport, "infra0", new RemoteSudo(EtcdSudoMode.Auto, null));
+        await using HostLock held = new(() => shell, TestHost.RunOf(First, new LockTimes(TimeSpan.FromMilliseconds(50), HangGuard.Limit)));
+        await held.AcquireAsync(TestContext.Current.CancellationToken);
+        await started.Task.WaitAsync(HangGuard.Limit, TestContext.Current.CancellationToken);
+
+        Task released = held.ReleaseAsync();
+        await Task.Delay(100, TestContext.Current.CancellationToken);
+        answered.SetResult();
+        await released;
+
+        Assert.False(wasCancelled);
+    }
+
+    [Fact]
     public async Task A_sudo_password_that_is_refused_is_tried_by_no_further_heartbeat_and_not_to_give_the_lock_back()
     {
         bool isWrong = false;
