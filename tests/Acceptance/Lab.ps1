@@ -47,6 +47,8 @@ function Get-TlsVersion([scriptblock] $During) {
     finally {
         $listener.Dispose()
         Unregister-Event Tls
-        Get-Event | Where-Object SourceIdentifier -EQ Tls | Remove-Event
+
+        # Events that arrive on two threads at once can get the same number, so they are removed by source.
+        Remove-Event -SourceIdentifier Tls -ErrorAction Ignore
     }
 }
