@@ -56,7 +56,7 @@ internal sealed class BackupFiles(string snapshotPath)
     public static IReadOnlyList<EtcdBackup> FindIn(string folder) =>
     [
         .. Folders(folder, "*" + FolderExtension).Select(f => new BackupFiles(Path.ChangeExtension(f, SnapshotExtension)).Read())
-            .OfType<EtcdBackup>().OrderByDescending(b => b.Time),
+            .OfType<EtcdBackup>().OrderByDescending(b => (b.Time, b.Revision)),
     ];
 
     /// <summary>What backups that were interrupted left in a folder a day ago or earlier.</summary>

@@ -13,7 +13,7 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
     /// <param name="isWhole">Reads a backup again that is said to be verified. The newest one that is whole stays whatever is
     /// asked. If none of a cluster's backups is whole, all of them stay.</param>
     public IReadOnlyList<EtcdBackup> Outdated(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isWhole)
-        => [.. backups.GroupBy(b => b.ClusterId).SelectMany(cluster => OutdatedOf([.. cluster.OrderByDescending(b => b.Time)], isWhole))];
+        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => OutdatedOf([.. g], isWhole))];
 
     private EtcdBackup[] OutdatedOf(EtcdBackup[] backups, Func<EtcdBackup, bool> isWhole)
     {

@@ -72,7 +72,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
-        IReadOnlyList<EtcdBackup> there = Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [];
+        List<EtcdBackup> there = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
         ClusterView? view = null;
         int good = 0;
         void Report(EtcdBackup backup)
@@ -88,8 +88,11 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            if (there.FirstOrDefault(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b)) is { } known)
+            // Times are whole seconds. The host reads the revision for the file name before it takes the snapshot.
+            if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
+                .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
+                there.Remove(known);
                 context.Events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
                 Report(known);
                 continue;

@@ -45,6 +45,14 @@ public sealed class BackupRetentionTests
         Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).Outdated(backups, _ => true));
     }
 
+    [Fact]
+    public void Of_two_backups_of_the_same_second_the_higher_revision_stays()
+    {
+        EtcdBackup any = Backup("a", 0);
+        EtcdBackup[] backups = [.. Enumerable.Range(10, 2).Select(r => any with { Path = $"r{r}", Snapshot = any.Snapshot with { Revision = r } })];
+        Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).Outdated(backups, _ => true));
+    }
+
     private static EtcdBackup Backup(string cluster, double hoursAgo, bool isVerified = true) => new()
     {
         Path = $"/backups/{cluster}-{hoursAgo}.db",

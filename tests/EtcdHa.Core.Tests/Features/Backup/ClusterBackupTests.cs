@@ -215,7 +215,7 @@ public sealed class ClusterBackupTests : IDisposable
         File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
         Save(cluster.Host, own + "-2026-12-23T080000Z-r20.db", Data);
         Save(cluster["infra1"], own + "-2099-01-01T080000Z-r3.db", Data);
-        Save(cluster["infra1"], "c-2099-01-02T080000Z-r99.db", Data);
+        Save(cluster["infra1"], "c-2099-01-02T080000Z-r82.db", Data);
 
         cluster["infra1"].Install("tail", "exit 1");
         EtcdBackup latest = Assert.Single(await BringAsync(cluster, 9));
@@ -228,6 +228,17 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Empty(_warnings);
         Assert.Equal([own, own, "c"], (await BringAsync(cluster, 3)).Select(b => b.ClusterId));
         Assert.Contains("another cluster, c", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_later_backup_of_the_same_second_is_not_mistaken_for_the_copy_of_the_earlier_one()
+    {
+        await using TestCluster cluster = await StartAsync();
+        Save(cluster.Host, $"c-2026-12-23T080000Z-r{Known.Revision}.db", Data);
+        EtcdBackup earlier = Assert.Single(await BringAsync(cluster, 1));
+        Save(cluster.Host, $"c-2026-12-23T080000Z-r{Known.Revision + 1}.db", Data);
+
+        Assert.NotEqual(earlier.Path, (await BringAsync(cluster, 1))[0].Path);
     }
 
     private static void Save(TestHost host, string name, byte[] data)
