@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Security;
+using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Async;
@@ -181,7 +182,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (TerminatingErrorException e)
         {
-            cmdlet.ThrowTerminatingError(e.Error);
+            cmdlet.Terminate(e.Error);
         }
         catch (PipelineStoppedException)
         {
@@ -194,11 +195,11 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         catch (OperationCanceledException e)
         {
             // Nobody asked for it: an inner timeout that was not translated. To say nothing would look like success.
-            cmdlet.ThrowTerminatingError(Errors.ErrorRecords.From(new TimeoutException(e.Message, e), null));
+            cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)
         {
-            cmdlet.ThrowTerminatingError(Errors.ErrorRecords.From(e, null));
+            cmdlet.Terminate(ErrorRecords.From(e, null));
         }
     }
 }

@@ -5,6 +5,18 @@ namespace EtcdHa.Errors;
 /// <summary>How far an error of EtcdHa's own reaches.</summary>
 internal static class ErrorScopes
 {
+    /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
+    public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
+    {
+        // PowerShell ignores -ErrorAction for a terminating error, which ends only the statement. It stops a script for a written error.
+        if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
+        {
+            cmdlet.WriteError(error);
+        }
+
+        cmdlet.ThrowTerminatingError(error);
+    }
+
     /// <summary>Does work without which the command cannot go on: its error ends the command.</summary>
     public static void Require(this Cmdlet cmdlet, object? target, Action work, string? place = null)
     {
@@ -14,7 +26,7 @@ internal static class ErrorScopes
         }
         catch (EtcdHaException e)
         {
-            cmdlet.ThrowTerminatingError(ErrorRecords.From(e, target, place));
+            cmdlet.Terminate(ErrorRecords.From(e, target, place));
         }
     }
 

@@ -148,7 +148,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
             : HostKeyPolicy is not (null or EtcdHostKeyPolicy.Pinned);
         if (contradiction)
         {
-            ThrowTerminatingError(
+            this.Terminate(
                 ErrorRecords.From(new EtcdTopologyException(EtcdError.HostKeyPolicyContradiction, HostKeyPolicy), HostKeyPolicy));
         }
     }
