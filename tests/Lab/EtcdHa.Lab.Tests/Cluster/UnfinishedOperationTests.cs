@@ -39,15 +39,21 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         Hosts[0].Ctl("ctl put kept snapshot");
         HostChangingCommands.Prepare(folder);
         LoseHost([.. Hosts]);
-        folder.RunAndKill(Restore, Hosts[2], "[ -e /var/lib/etcd/restore/started ]");
+
+        // One slow host keeps the restore from recording its new token before the kill arrives.
+        using (Hosts[1].Plant(
+            """printf '#!/bin/sh\n[ ! -e /var/lib/etcd/restore/started ] || sleep 4\nexec /usr/bin/sync "$@"\n' | install /dev/stdin /usr/local/bin/sync""",
+            "rm -f /usr/local/bin/sync"))
+        {
+            folder.RunAndKill(Restore, Hosts[1], "[ -e /var/lib/etcd/restore/started ]");
+        }
+
         folder.Succeed("T | Unlock-EtcdHost");
 
         Assert.Equal("RestoreUnfinished", folder.ErrorOf("T | Install-EtcdCluster"));
         HostChangingCommands.Run(folder, "infra1", Hosts, "RestoreUnfinished", new()
         {
             ["Install-EtcdImage"] = "",
-
-            // The kill lands just before or just after the new token reaches the staging folder.
             ["Invoke-EtcdPlan"] = "RestoreUnfinished|StagingTokenDiffers|EtcdPlanDrifted",
             ["Restore-EtcdCluster"] = "-WhatIf",
             ["Test-EtcdSnapshot"] = "-WhatIf",
