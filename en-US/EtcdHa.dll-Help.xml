@@ -356,7 +356,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1089,7 +1089,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1884,7 +1884,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>How many hosts are worked on at the same time. Results come as hosts are done, not in the order of the input.</maml:para>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -2029,7 +2029,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>How many hosts are worked on at the same time. Results come as hosts are done, not in the order of the input.</maml:para>
+          <maml:para>How many hosts are worked on at the same time.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -2192,7 +2192,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>kubeadmcfg.yaml goes to the SSH user's home, the pki tree to the certificates directory, owned by root: keys 0600, certificates 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before a host is connected to: an etcd that runs would serve them at once.</maml:para>
+      <maml:para>kubeadmcfg.yaml goes to the SSH user's home, the pki tree to the certificates directory, owned by root: keys 0600, certificates 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before anything is copied: an etcd that runs would serve them at once.</maml:para>
       <maml:para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each other.</maml:para>
     </maml:description>
     <command:syntax>
@@ -2224,7 +2224,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a step is refused.</maml:para>
+            <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2235,7 +2235,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+            <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -2368,7 +2368,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a step is refused.</maml:para>
+          <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -2380,7 +2380,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+          <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -3365,11 +3365,11 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Run</maml:name>
           <maml:description>
-            <maml:para>What Invoke-EtcdPlan -PassThru gives: the report then holds its plan and its steps with their times.</maml:para>
+            <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdRun</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdRun</maml:name>
+            <maml:name>EtcdOperation</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -3602,11 +3602,11 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Run</maml:name>
         <maml:description>
-          <maml:para>What Invoke-EtcdPlan -PassThru gives: the report then holds its plan and its steps with their times.</maml:para>
+          <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdRun</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
         <dev:type>
-          <maml:name>EtcdRun</maml:name>
+          <maml:name>EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -3816,11 +3816,11 @@
       </command:inputType>
       <command:inputType>
         <dev:type>
-          <maml:name>EtcdHa.EtcdRun</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The record of one run of a plan: what was to be done, what was done and when, and how the cluster was afterwards. It holds no secret.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7104,7 +7104,7 @@
     </command:details>
     <maml:description>
       <maml:para>Every command that changes a host takes the host's lock and writes its steps into a journal there (/var/lib/etcdha, root only), so that any workstation can see them: who, since when, which step, and how it ended. The newest 20 runs are kept. Nothing on the hosts is changed by looking.</maml:para>
-      <maml:para>What Invoke-EtcdPlan and Install-EtcdCluster do is also in the staging folder's journal (journal.jsonl), step by step, with the workstation's own; of that Member and HostName are empty.</maml:para>
+      <maml:para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and HostName are empty in those rows.</maml:para>
       <maml:para>A run whose state is Running holds the lock; ExpiresAt is when others may go on from where it was, if no further sign of life comes. Interrupted: its workstation was lost, or the connection, or the host restarted. The next run says so, cleans up what was left, and goes on.</maml:para>
     </maml:description>
     <command:syntax>
@@ -9443,13 +9443,13 @@
       <command:verb>Install</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Brings a cluster to what its topology wants: plans, asks, checks the hosts, runs, checks every file, and waits until etcd is healthy.</maml:para>
+        <maml:para>Installs a cluster, or makes an existing cluster match its topology.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The plan is Get-EtcdPlan's and the run Invoke-EtcdPlan's, made of the same steps as the single cmdlets. Before anything is touched it is asked about, unless -Force or -Confirm:$false is given, and every host is checked as by Test-EtcdHost: what that calls an error is one, and nothing is touched; warnings are told.</maml:para>
-      <maml:para>A cluster that is right already is looked at and asked for its health, and nothing changes. A run in which a host failed is Partial: run it again, and it goes on with that host. Where a member does not become healthy, the error tells what etcd said last on its host.</maml:para>
-      <maml:para>The result is the record of the run: the plan, every step with its time, every file's check and every endpoint's health. -WhatIf shows the plan and changes nothing.</maml:para>
+      <maml:para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Force or -Confirm:$false is given. It then checks the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and changes nothing.</maml:para>
+      <maml:para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy, the error has the last lines of its log.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -9465,6 +9465,23 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StaleData</maml:name>
+          <maml:description>
+            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdStaleData</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>TimeoutSec</maml:name>
@@ -9533,23 +9550,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -9661,6 +9661,18 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StaleData</maml:name>
+        <maml:description>
+          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdStaleData</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Refuse</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>TimeoutSec</maml:name>
         <maml:description>
           <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
@@ -9731,18 +9743,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -9855,11 +9855,11 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdRun</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The record of one run of a plan: what was to be done, what was done and when, and how the cluster was afterwards. It holds no secret.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9868,15 +9868,15 @@
         <maml:title>---------- Example 1: Set up a cluster ----------</maml:title>
         <dev:code>Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster</dev:code>
         <dev:remarks>
-          <maml:para>Asks once, and ends with the record of the run.</maml:para>
+          <maml:para>Shows the plan, asks once, and prints a line for each phase.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Keep a cluster right from a scheduler ----------</maml:title>
-        <dev:code>$run = Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster -Confirm:$false; if ($run.Outcome -notin 'Unchanged', 'Completed') { exit 1 }</dev:code>
+        <maml:title>---------- Example 2: Remove drift from a scheduled job ----------</maml:title>
+        <dev:code>(Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster -Confirm:$false -ErrorAction Stop).Outcome</dev:code>
         <dev:remarks>
-          <maml:para>Changes only what is not right, and tells it by the exit code.</maml:para>
+          <maml:para>Changes only what differs, and returns Unchanged or Completed. Any other outcome ends the script.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -10264,7 +10264,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a step is refused.</maml:para>
+            <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10275,7 +10275,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+            <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -10408,7 +10408,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a step is refused.</maml:para>
+          <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10420,7 +10420,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+          <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -10661,7 +10661,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a step is refused.</maml:para>
+            <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10672,7 +10672,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+            <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -10829,7 +10829,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for. Without it such a step is refused.</maml:para>
+          <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10841,7 +10841,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+          <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -11012,13 +11012,14 @@
       <command:verb>Invoke</command:verb>
       <command:noun>EtcdPlan</command:noun>
       <maml:description>
-        <maml:para>Runs a plan: changes what it says on the workstation and the hosts, and nothing else.</maml:para>
+        <maml:para>Runs a plan of Get-EtcdPlan, and makes no change that the plan does not show.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Every host is looked at again before anything is touched; when something is neither as it was when the plan was made nor as the plan leaves it, the plan is refused with host, path, before and now. So is one whose file was edited to show something else than it does. A plan that was interrupted is run again and goes on where it was.</maml:para>
-      <maml:para>Hosts are worked on together, and all members of a new cluster start together. Members that run already and would be restarted are taken one at a time, the leader last, the next one only when the cluster is healthy again. A host that fails is an error of its own; the others finish what still helps. A host without an etcd gets its files and keys while its kubelet comes up, so also where that fails; Uninstall-EtcdMember takes them out of their place again.</maml:para>
-      <maml:para>-WhatIf shows the plan and changes nothing. A plan that loses the quorum, such as a restart of a single member, is refused, unless -AllowQuorumLoss is given.</maml:para>
+      <maml:para>The command first inspects every host again. It refuses the plan if a file is neither as it was when the plan was made nor as the plan leaves it, or if the plan's file was edited. Run the same plan again to resume an interrupted run.</maml:para>
+      <maml:para>The phases are those of Install-EtcdCluster, without the checks of Test-EtcdHost. All members of a new cluster start together. Running members restart one at a time, the leader last. The command then verifies every file and waits until etcd is healthy.</maml:para>
+      <maml:para>-WhatIf shows the steps that are left and changes nothing. A plan that loses the quorum, such as the restart of a single member, is refused without -AllowQuorumLoss.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -11062,138 +11063,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeoutSec</maml:name>
           <maml:description>
-            <maml:para>Seconds the cluster has to be healthy before and after a running member is restarted.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowQuorumLoss</maml:name>
-          <maml:description>
-            <maml:para>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Invoke-EtcdPlan</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>Plan</maml:name>
-          <maml:description>
-            <maml:para>The plan.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdPlan</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdPlan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PassThru</maml:name>
-          <maml:description>
-            <maml:para>Gives the record of the run when it has ended, instead of one row a step.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the cluster has to be healthy before and after a running member is restarted.</maml:para>
+            <maml:para>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -11286,18 +11156,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>PassThru</maml:name>
-        <maml:description>
-          <maml:para>Gives the record of the run when it has ended, instead of one row a step.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
@@ -11325,7 +11183,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeoutSec</maml:name>
         <maml:description>
-          <maml:para>Seconds the cluster has to be healthy before and after a running member is restarted.</maml:para>
+          <maml:para>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -11421,37 +11279,28 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdPlanStepResult</maml:name>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A step of a plan and what became of it.</maml:para>
-        </maml:description>
-      </command:returnValue>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdRun</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The record of one run of a plan: what was to be done, what was done and when, and how the cluster was afterwards. It holds no secret.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: Look, then run ----------</maml:title>
+        <maml:title>---------- Example 1: Review a plan, then run it ----------</maml:title>
         <dev:code>$plan = $topology | Get-EtcdPlan; $plan; $plan | Invoke-EtcdPlan</dev:code>
         <dev:remarks>
-          <maml:para>One row a step, as they are done.</maml:para>
+          <maml:para>Prints a line for each phase.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Run a saved plan and keep the record ----------</maml:title>
-        <dev:code>$run = Import-EtcdPlan ./plan.json | Invoke-EtcdPlan -PassThru</dev:code>
+        <maml:title>---------- Example 2: Run a saved plan and list its steps ----------</maml:title>
+        <dev:code>(Import-EtcdPlan ./plan.json | Invoke-EtcdPlan).Details.Steps</dev:code>
         <dev:remarks>
-          <maml:para>The record of the run: every step with its time, how it ended and why.</maml:para>
+          <maml:para>Shows every step with its outcome and duration.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -12410,7 +12259,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16685,7 +16534,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17195,7 +17044,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17593,7 +17442,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18522,7 +18371,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18981,7 +18830,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19321,7 +19170,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19940,7 +19789,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20551,7 +20400,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20884,7 +20733,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24542,7 +24391,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24874,7 +24723,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25216,7 +25065,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25981,7 +25830,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26396,7 +26245,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27021,7 +26870,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27716,7 +27565,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -28099,7 +27948,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>

@@ -24,9 +24,6 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
     public HostRun Run { get => field ?? throw new InvalidOperationException("This operation may not change a host."); init; }
 
-    /// <summary>The journal in the staging folder; null if none is written.</summary>
-    public IRunJournal? Journal { get; init; }
-
     /// <summary>For connections other than those to the members' hosts.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 

@@ -17,11 +17,13 @@ internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 internal sealed class HostsFailedException() : Exception("At least one host failed.");
 
 /// <summary>A procedure did not complete. The message has every error, what was changed, and the state of the cluster.</summary>
-internal sealed class ProcedureFailedException(EtcdOperation operation, Failure cause)
-    : Exception(ProcedureText.Failure(operation), cause.Error)
+internal sealed class ProcedureFailedException(EtcdOperation operation, IReadOnlyList<Failure> failures)
+    : Exception(ProcedureText.Failure(operation), failures[0].Error)
 {
     public EtcdOperation Operation => operation;
 
+    public IReadOnlyList<Failure> Failures => failures;
+
     /// <summary>The first error.</summary>
-    public Failure Cause => cause;
+    public Failure Cause => failures[0];
 }

@@ -19,7 +19,6 @@ internal sealed class HostFailures
     public RunEvents Events { get; }
 
     public int Count => _errors.Count;
-    public string Untouched => $"nothing was touched: {this}";
 
     public bool Has(EtcdMember member) => _errors.ContainsKey(member.Name);
 

@@ -29,6 +29,14 @@ internal sealed record Phase(string Id, string Description)
     /// <summary>True if the procedure cannot be rolled back once this phase has started.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
+    /// <summary>True if a host that fails in this phase does not stop the run. The later phases continue with the other hosts, and the
+    /// run ends with that host's error. A phase that cannot continue throws <see cref="HostsFailedException"/>.</summary>
+    public bool ContinuesWithoutFailedHosts { get; init; }
+
+    /// <summary>True if <see cref="Verify"/> runs even if the whole plan has no changes. It then runs without a confirmation or a lock,
+    /// and also with -WhatIf.</summary>
+    public bool IsAlwaysVerified { get; init; }
+
     /// <summary>A phase with no pending change and no verification is left out of the plan, with its preconditions.</summary>
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;
 

@@ -9,16 +9,26 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>The phases that are needed, in order.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
+    /// <summary>Text that is shown between the summary and the phases, such as the differences of files.</summary>
+    public string? Details { get; init; }
+
     /// <summary>Why some hosts are left out. The phases run without them, and the run then ends with these errors.</summary>
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
     /// <summary>Takes the hosts' locks. Null locks every member's host that can be reached, which must be a majority.</summary>
     public PhaseStep? Lock { get; init; }
 
+    /// <summary>True for a plan that was made without inspecting the hosts, and that may turn out to change nothing. Such a run must
+    /// leave no trace, so the runner locks and records nothing in advance. A host's lock and journal start at its first change.</summary>
+    public bool LocksOnDemand { get; init; }
+
     /// <summary>The <see cref="Lock"/> of a plan that changes no member's host.</summary>
     public static PhaseStep NoHosts { get; } = _ => Task.CompletedTask;
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
+
+    /// <summary>The phases that run if there are no changes.</summary>
+    public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
 /// <summary>An operation that changes a cluster. It observes and lists phases; <see cref="Runner"/> does everything else. An instance
@@ -30,6 +40,9 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 
     /// <summary>False if the procedure also works with a staging folder that is missing or read-only.</summary>
     public virtual bool WritesStagingFolder => true;
+
+    /// <summary>A last row for <see cref="EtcdOperation.Details"/>. The runner reads it at the end, also after a failure.</summary>
+    public virtual object? FinalDetail(EtcdRunOutcome outcome) => null;
 
     protected ClusterContext Context => context;
 

@@ -23,6 +23,7 @@ internal static class ProcedureText
         plan.Summary + ".",
         "Members: " + string.Join(", ", context.Topology.Members.Select(member => WithHost(member, context))),
         "",
+        .. plan.Details is null ? [] : new[] { plan.Details, "" },
         .. plan.Phases.SelectMany((phase, index) => Lines(phase, index + 1)),
         .. plan.LeftOut.Select(failure => $"\nLeft out: {failure.Message}"),
         "",

@@ -25,6 +25,4 @@ internal record RunEvents
     public Action<object> Detail { get; init; } = _ => { };
 
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
-
-    public Action<EtcdPlanStepResult> StepEnded { get; init; } = _ => { };
 }

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
 
@@ -6,23 +5,14 @@ namespace EtcdHa.Core.Engine;
 
 /// <summary>
 /// Locks the staging folder and all hosts of a run before anything is changed, and writes what is done into the staging folder's journal
-/// before it is done. The hosts write journals of their own. A run that was interrupted is told of, whichever journal knows of it. A plan
-/// that has nothing to do locks nothing and writes nothing.
+/// before it is done. The hosts write journals of their own. A run that was interrupted is told of, whichever journal knows of it.
 /// </summary>
-internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJournal, IDisposable
+internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposable
 {
     private StagingLock? _lock;
     private WorkstationJournal? _journal;
-    private string? _stagingPath;
 
     private RunIdentity Identity => hostRun.Identity;
-
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was touched.</exception>
-    public Task BeginAsync(EtcdRun run, ClusterHosts hosts, CancellationToken cancellationToken) => run.Plan.IsEmpty
-        ? Task.CompletedTask
-        : BeginAsync(
-            run.StagingPath, isRequired: true, token => ClusterLock.AcquireAsync(hosts, [.. run.Plan.Hosts.Select(h => h.Member)], token),
-            cancellationToken);
 
     /// <summary>Locks the staging folder, then the hosts, and writes the start of the run.</summary>
     /// <param name="isRequired">False continues without lock and journal if the staging folder is missing or cannot be written.</param>
@@ -74,29 +64,9 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
         Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPlanStepOutcome.Done : EtcdPlanStepOutcome.Failed)}" },
         wait: false);
 
-    public void StepStarting(EtcdPlanStep planStep)
-        => _journal?.Add(OfStep("step", planStep) with { Action = $"{planStep.Action}: {planStep.Target}" });
-
-    public void StepEnded(EtcdPlanStepResult result)
-    {
-        // What never began is not written: when a run is stopped there is little time. Nor is the disk waited for: a step whose end is lost
-        // is looked at anew.
-        if (result.Outcome != EtcdPlanStepOutcome.Skipped)
-        {
-            _journal?.Add(OfStep("done", result.Step) with { Outcome = result.Outcome.ToString() }, wait: false);
-        }
-    }
-
-    public void End(EtcdRun run) => End(run.Outcome);
-
     public void End(EtcdRunOutcome outcome)
     {
-        if (_stagingPath is not null)
-        {
-            _journal ??= WorkstationJournal.Open(_stagingPath);
-            _journal.Add(Line("end") with { Outcome = outcome.ToString() });
-        }
-
+        _journal?.Add(Line("end") with { Outcome = outcome.ToString() });
         Dispose();
     }
 
@@ -128,10 +98,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IRunJour
             Cluster = Identity.Cluster,
             Plan = Identity.PlanHash.Length == 0 ? null : Identity.PlanHash,
         });
-        _stagingPath = stagingPath;
     }
-
-    private JournalLine OfStep(string kind, EtcdPlanStep step) => Line(kind) with { Number = step.Number, Host = step.HostName };
 
     private JournalLine Line(string kind) => new() { Kind = kind, RunId = Identity.RunId, At = clock.GetUtcNow() };
 }

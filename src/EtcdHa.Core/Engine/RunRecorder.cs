@@ -2,51 +2,57 @@ using System.Collections.Concurrent;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Keeps what became of every step of a run, tells it to the journal and to whoever watches.</summary>
-/// <param name="journal">Told of every step; null: the run does not begin.</param>
-internal sealed class RunRecorder(EtcdRun run, IRunJournal? journal, RunEvents events, TimeProvider clock)
+/// <summary>Keeps the result of every step of a plan, and logs the start and the end of each.</summary>
+internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider clock)
 {
     private readonly ConcurrentDictionary<int, (DateTimeOffset At, long Stamp)> _started = new();
     private readonly ConcurrentDictionary<int, EtcdPlanStepResult> _results = new();
 
-    /// <summary>The plan's steps, by their numbers; replaced once it is known which of them disturb a running etcd now.</summary>
-    public IReadOnlyList<EtcdPlanStep> Steps { get; set; } = run.Plan.Steps;
+    /// <summary>The plan's steps, in the order of their numbers.</summary>
+    public IReadOnlyList<EtcdPlanStep> Steps { get; init; } = run.Plan.Steps;
 
     /// <summary>Those that have not ended.</summary>
     public IEnumerable<EtcdPlanStep> Open => Steps.Where(s => !_results.ContainsKey(s.Number));
 
-    /// <summary>What became of the steps so far, in the plan's order.</summary>
-    public IReadOnlyList<EtcdPlanStepResult> Results => [.. _results.Values.OrderBy(r => r.Step.Number)];
+    /// <summary>The results of all steps, in the plan's order. A step that has not ended counts as given up.</summary>
+    public IReadOnlyList<EtcdPlanStepResult> ResultsWithSkipped =>
+    [
+        .. Steps.Select(step => _results.GetValueOrDefault(step.Number) ?? GivenUp(step, "the run ended before this step", null)),
+    ];
 
     /// <summary>Those that have not ended on a member's host.</summary>
     public IEnumerable<EtcdPlanStep> OpenAt(EtcdMember member) => Open.Where(s => s.HostName is not null && s.Member?.Name == member.Name);
 
     public void Start(EtcdPlanStep step)
     {
-        journal?.StepStarting(step);
+        events.Verbose($"Step {step.Number} is starting: {step}");
         _started[step.Number] = (clock.GetUtcNow(), clock.GetTimestamp());
     }
 
-    public void Done(EtcdPlanStep step, string? sha256) => End(step, EtcdPlanStepOutcome.Done, sha256);
+    public void Done(EtcdPlanStep step, string? sha256) => End(ResultOf(step, EtcdPlanStepOutcome.Done, sha256));
 
-    public void AlreadyDone(EtcdPlanStep step) => End(step, EtcdPlanStepOutcome.AlreadyDone, step.After.Sha256);
+    public void AlreadyDone(EtcdPlanStep step) => End(ResultOf(step, EtcdPlanStepOutcome.AlreadyDone, step.After.Sha256));
 
-    /// <summary>Ends steps that did not come to their end: those that were begun failed, the others are skipped.</summary>
+    /// <summary>Ends steps that did not complete: those that were started have failed, and the others are skipped.</summary>
     public void GiveUp(IEnumerable<EtcdPlanStep> steps, string reason, Exception? error = null)
+        => steps.ToList().ForEach(step => End(GivenUp(step, reason, error)));
+
+    private EtcdPlanStepResult GivenUp(EtcdPlanStep step, string reason, Exception? error) => _started.ContainsKey(step.Number)
+        ? ResultOf(step, EtcdPlanStepOutcome.Failed, null) with { ErrorId = (error as EtcdHaException)?.ErrorId, Error = reason }
+        : ResultOf(step, EtcdPlanStepOutcome.Skipped, null) with { Error = reason };
+
+    private void End(EtcdPlanStepResult result)
     {
-        foreach (EtcdPlanStep step in steps.ToArray())
+        if (_results.TryAdd(result.Step.Number, result) && result.StartedAt is not null)
         {
-            (EtcdPlanStepOutcome outcome, string? id) = _started.ContainsKey(step.Number)
-                ? (EtcdPlanStepOutcome.Failed, (error as EtcdHaException)?.ErrorId)
-                : (EtcdPlanStepOutcome.Skipped, null);
-            End(step, outcome, null, id, reason);
+            events.Verbose($"Step {result.Step.Number} has ended ({result.Outcome}): {result.Step}");
         }
     }
 
-    private void End(EtcdPlanStep step, EtcdPlanStepOutcome outcome, string? sha256, string? errorId = null, string error = "")
+    private EtcdPlanStepResult ResultOf(EtcdPlanStep step, EtcdPlanStepOutcome outcome, string? sha256)
     {
         bool isBegun = _started.TryGetValue(step.Number, out (DateTimeOffset At, long Stamp) start);
-        var result = new EtcdPlanStepResult
+        return new EtcdPlanStepResult
         {
             RunId = run.RunId,
             Topology = run.Topology,
@@ -56,13 +62,6 @@ internal sealed class RunRecorder(EtcdRun run, IRunJournal? journal, RunEvents e
             StartedAt = isBegun ? start.At : null,
             Duration = isBegun ? clock.GetElapsedTime(start.Stamp) : TimeSpan.Zero,
             Sha256 = sha256,
-            ErrorId = errorId,
-            Error = error,
         };
-        if (_results.TryAdd(step.Number, result))
-        {
-            journal?.StepEnded(result);
-            events.StepEnded(result);
-        }
     }
 }

@@ -11,7 +11,6 @@ internal sealed class Runner
     private static readonly TimeSpan StateTimeout = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentQueue<Failure> _failures = [];
-    private readonly ConcurrentQueue<Failure> _deferred = [];
     private readonly ConcurrentQueue<object> _details = [];
     private readonly ConcurrentDictionary<string, bool> _warnings = new(StringComparer.Ordinal);
     private readonly ClusterContext _context;
@@ -19,17 +18,21 @@ internal sealed class Runner
     private readonly long _start;
 
     private EtcdPhase[] _phases = [];
+    private Phase? _current;
     private bool _hasChanged;
+
+    // How many of the failures end the run.
+    private int _stopping;
 
     private Runner(ClusterContext context)
     {
         (_startedAt, _start) = (context.Clock.GetUtcNow(), context.Clock.GetTimestamp());
         _context = context.With(context.Events with
         {
-            HostFailed = (member, error) => _failures.Enqueue(new(error, member)),
-            Failed = error => _failures.Enqueue(new(error)),
-            Incomplete = error => _deferred.Enqueue(new(error)),
-            Detail = _details.Enqueue,
+            HostFailed = (member, error) => Add(new(error, member), stops: _current?.ContinuesWithoutFailedHosts != true),
+            Failed = error => Add(new(error), stops: true),
+            Incomplete = error => Add(new(error), stops: false),
+            Detail = context.Events.Detail + _details.Enqueue,
 
             // Both observations find the same things to warn about.
             Warning = text =>
@@ -58,7 +61,7 @@ internal sealed class Runner
         }
 
         EtcdOperation result = await runner.ResultAsync(procedure, outcome, cancellationToken);
-        return runner._failures.TryPeek(out Failure? cause) ? throw new ProcedureFailedException(result, cause) : result;
+        return runner._failures.IsEmpty ? result : throw new ProcedureFailedException(result, [.. runner._failures]);
     }
 
     private async Task<EtcdRunOutcome?> RunAsync(Procedure procedure, Func<string, Task<bool>> confirm, CancellationToken cancellationToken)
@@ -70,13 +73,14 @@ internal sealed class Runner
 
         if (!shown.HasChanges)
         {
-            _phases = [];
-            return AddDeferredFailures(shown) ? EtcdRunOutcome.Refused : EtcdRunOutcome.Unchanged;
+            await RunPhasesAsync(shown.AlwaysVerified, null, cancellationToken);
+            bool hasFailed = !_failures.IsEmpty;
+            return AddLeftOut(shown) ? EtcdRunOutcome.Refused : hasFailed ? EtcdRunOutcome.Failed : EtcdRunOutcome.Unchanged;
         }
 
         if (!await confirm(ProcedureText.Plan(shown, _context)))
         {
-            return AddDeferredFailures(shown) ? EtcdRunOutcome.Refused : null;
+            return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
         }
 
         // The hosts' journals record a failure unless the run reaches its end.
@@ -84,6 +88,7 @@ internal sealed class Runner
         using var journal = new RunJournal(_context.Run, _context.Clock);
         if (!await TryAsync(token => LockAsync(procedure, shown, journal, token), cancellationToken))
         {
+            AddLeftOut(shown);
             return EtcdRunOutcome.Refused;
         }
 
@@ -111,26 +116,28 @@ internal sealed class Runner
             return null;
         }
 
-        _phases =
-        [
-            .. plan.Phases.Select(phase => new EtcdPhase
-            {
-                Id = phase.Id, Description = phase.Description, Changes = phase.Pending, IsPointOfNoReturn = phase.IsPointOfNoReturn,
-            }),
-        ];
+        _phases = Describe(plan.Phases);
         foreach (PhaseStep precondition in plan.Phases.SelectMany(phase => phase.Preconditions).Distinct())
         {
             await TryAsync(precondition, cancellationToken);
         }
 
-        return _failures.IsEmpty ? plan : null;
+        if (_failures.IsEmpty)
+        {
+            return plan;
+        }
+
+        AddLeftOut(plan);
+        return null;
     }
 
     private Task LockAsync(Procedure procedure, ProcedurePlan plan, RunJournal journal, CancellationToken cancellationToken)
     {
         _context.BeginChanges();
         PhaseStep lockHosts = plan.Lock ?? (token => _context.NewQuorumGuard().LockAsync(_context.Topology.Members, token));
-        return journal.BeginAsync(_context.StagingPath, procedure.WritesStagingFolder, lockHosts, cancellationToken);
+        return plan.LocksOnDemand
+            ? Task.CompletedTask
+            : journal.BeginAsync(_context.StagingPath, procedure.WritesStagingFolder, lockHosts, cancellationToken);
     }
 
     private async Task<EtcdRunOutcome> RunLockedAsync(
@@ -144,78 +151,95 @@ internal sealed class Runner
 
         if (string.Join("; ", ChangesOf(plan).Except(ChangesOf(shown)).Select(c => c.Change)) is { Length: > 0 } unconfirmed)
         {
-            _failures.Enqueue(new(new EtcdClusterException(EtcdError.PlanChanged, _context.Topology, unconfirmed)));
+            Add(new(new EtcdClusterException(EtcdError.PlanChanged, _context.Topology, unconfirmed)), stops: true);
+            AddLeftOut(plan);
             return EtcdRunOutcome.Refused;
         }
 
-        for (int i = 0; i < plan.Phases.Count && _failures.IsEmpty; i++)
-        {
-            await RunPhaseAsync(plan.Phases[i], i, journal, cancellationToken);
-        }
-
-        bool hasFailed = !_failures.IsEmpty;
-        bool isIncomplete = AddDeferredFailures(plan);
-        return (hasFailed || isIncomplete) && !_hasChanged ? EtcdRunOutcome.Refused
-            : hasFailed ? EtcdRunOutcome.Failed
-            : isIncomplete ? EtcdRunOutcome.Partial
-            : _hasChanged ? EtcdRunOutcome.Completed
-            : EtcdRunOutcome.Unchanged;
+        await RunPhasesAsync(plan.Phases, journal, cancellationToken);
+        AddLeftOut(plan);
+        return _failures.IsEmpty ? (_hasChanged ? EtcdRunOutcome.Completed : EtcdRunOutcome.Unchanged)
+            : !_hasChanged ? EtcdRunOutcome.Refused
+            : _stopping > 0 ? EtcdRunOutcome.Failed
+            : EtcdRunOutcome.Partial;
     }
 
-    private async Task RunPhaseAsync(Phase phase, int index, RunJournal journal, CancellationToken cancellationToken)
+    private async Task RunPhasesAsync(IReadOnlyList<Phase> phases, RunJournal? journal, CancellationToken cancellationToken)
+    {
+        _phases = Describe(phases);
+        for (int i = 0; i < phases.Count && _stopping == 0; i++)
+        {
+            await RunPhaseAsync(_current = phases[i], i, journal, cancellationToken);
+        }
+    }
+
+    private async Task RunPhaseAsync(Phase phase, int index, RunJournal? journal, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        (long start, int deferred) = (_context.Clock.GetTimestamp(), _deferred.Count);
+        (long start, int failures) = (_context.Clock.GetTimestamp(), _failures.Count);
         _context.Events.Progress(null, string.Create(CultureInfo.InvariantCulture, $"[{index + 1}/{_phases.Length}] {phase}"));
-        bool isDone = await TryAsync(ApplyAsync, cancellationToken) && await TryAsync(phase.Verify, cancellationToken);
-        if (!isDone)
+        if (!await TryAsync(ApplyAsync, cancellationToken) || !await TryAsync(phase.Verify, cancellationToken))
         {
             await TryAsync(phase.OnFailure, cancellationToken);
         }
 
-        isDone &= _deferred.Count == deferred;
+        bool isDone = _failures.Count == failures;
         _phases[index] = _phases[index] with
         {
             Outcome = isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed,
             Duration = _context.Clock.GetElapsedTime(start),
         };
-        await TryAsync(_ => Task.Run(() => journal.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
+        await TryAsync(_ => Task.Run(() => journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
         _context.Events.PhaseEnded(new(_phases[index], index + 1, _phases.Length));
 
         Task ApplyAsync(CancellationToken token)
         {
-            journal.PhaseStarting(index + 1, phase);
+            journal?.PhaseStarting(index + 1, phase);
             _hasChanged |= phase.Pending.Count > 0;
             return phase.Pending.Count > 0 ? phase.Apply!(token) : Task.CompletedTask;
         }
     }
 
-    // Returns false if the step threw or reported a host. Only Ctrl+C passes through.
+    // Returns false if the step had a failure that ends the run. Only Ctrl+C passes through.
     private async Task<bool> TryAsync(PhaseStep? step, CancellationToken cancellationToken)
     {
-        int before = _failures.Count;
+        int before = _stopping;
         try
         {
             await (step?.Invoke(cancellationToken) ?? Task.CompletedTask);
         }
-        catch (HostsFailedException) when (_failures.Count > before)
+        catch (HostsFailedException) when (!_failures.IsEmpty)
         {
             // Each host has been reported.
+            Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            _failures.Enqueue(new(e is OperationCanceledException ? new TimeoutException(e.Message, e) : e));
+            Add(new(e is OperationCanceledException ? new TimeoutException(e.Message, e) : e), stops: true);
         }
 
-        return _failures.Count == before;
+        return _stopping == before;
     }
 
-    private bool AddDeferredFailures(ProcedurePlan plan)
+    private void Add(Failure failure, bool stops)
     {
-        List<Failure> deferred = [.. plan.LeftOut, .. _deferred];
-        deferred.ForEach(_failures.Enqueue);
-        return deferred.Count > 0;
+        _failures.Enqueue(failure);
+        Interlocked.Add(ref _stopping, stops ? 1 : 0);
     }
+
+    private bool AddLeftOut(ProcedurePlan plan)
+    {
+        plan.LeftOut.ToList().ForEach(_failures.Enqueue);
+        return plan.LeftOut.Count > 0;
+    }
+
+    private static EtcdPhase[] Describe(IReadOnlyList<Phase> phases) =>
+    [
+        .. phases.Select(phase => new EtcdPhase
+        {
+            Id = phase.Id, Description = phase.Description, Changes = phase.Pending, IsPointOfNoReturn = phase.IsPointOfNoReturn,
+        }),
+    ];
 
     private static IEnumerable<(string Phase, EtcdPhaseChange Change)> ChangesOf(ProcedurePlan plan)
         => plan.Phases.SelectMany(phase => phase.Pending, (phase, change) => (phase.Id, change));
@@ -228,7 +252,7 @@ internal sealed class Runner
         StagingPath = _context.StagingPath,
         Outcome = outcome,
         Phases = _phases,
-        Details = [.. _details],
+        Details = procedure.FinalDetail(outcome) is { } last ? [.. _details, last] : [.. _details],
         Errors = [.. _failures.Select(failure => failure.ToError()).Distinct()],
         Quorum = outcome == EtcdRunOutcome.Failed ? await TryObserveAsync(procedure.Topology, cancellationToken) : null,
         StartedAt = _startedAt,

@@ -126,10 +126,6 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>After the last step: runs that were interrupted, and left nothing to do, are told of and cleaned up after.</summary>
-    public Task EndEarlierRunsAsync(CancellationToken cancellationToken)
-        => Task.WhenAll(Open.Select(session => session.EndEarlierRunAsync(cancellationToken)));
-
     /// <summary>Closes a connection that broke; the next <see cref="OpenAsync"/> opens another.</summary>
     public async Task CloseAsync(EtcdMember member)
     {

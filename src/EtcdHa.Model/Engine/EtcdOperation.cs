@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The result of a command that changes a running cluster: how it ended, what became of each phase, and what it found. It holds no
+/// <summary>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no
 /// secret. The error of a failed run has it in <see cref="EtcdHaException.Operation"/>.</summary>
 public sealed record EtcdOperation
 {

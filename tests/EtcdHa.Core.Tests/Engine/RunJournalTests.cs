@@ -46,18 +46,10 @@ public sealed class RunJournalTests
     private static async Task BeginAsync(TestCluster cluster, FaultySshConnector ssh, Func<Task> begun)
     {
         HostRun hostRun = TestHost.RunOf("20261126T104227Z-00000002");
-        var run = new EtcdRun
-        {
-            RunId = hostRun.Identity.RunId,
-            Topology = cluster.Topology,
-            StagingPath = cluster.StagingPath,
-            StartedAt = DateTimeOffset.UtcNow,
-            Plan = await cluster.PlanAsync(),
-        };
         await using var hosts = new ClusterHosts(ssh, _ => TestHost.Target);
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         hosts.Begin(hostRun);
-        await journal.BeginAsync(run, hosts, Token);
+        await journal.BeginAsync(cluster.StagingPath, isRequired: true, token => ClusterLock.AcquireAsync(hosts, cluster.Topology.Members, token), Token);
         await begun();
     }
 }

@@ -101,6 +101,46 @@ public sealed class RunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_host_that_was_left_out_is_also_reported_when_a_precondition_fails()
+    {
+        Failure leftOut = new(new EtcdClusterException(EtcdError.EtcdMemberServes, "infra1"));
+        Phase refused = Changing("a") with { Preconditions = [Fail(EtcdError.EtcdStillServes)] };
+
+        EtcdOperation run = await Context.RunAsync(context => new Listed(context, () => Plan([refused]) with { LeftOut = [leftOut] }));
+
+        Assert.Equal(["EtcdStillServes", "EtcdMemberServes"], run.ErrorIds());
+    }
+
+    [Theory]
+    [InlineData(true, EtcdRunOutcome.Partial)]
+    [InlineData(false, EtcdRunOutcome.Failed)]
+    public async Task A_phase_can_continue_without_a_failed_host_until_a_later_phase_cannot(bool canContinue, EtcdRunOutcome expected)
+    {
+        EtcdOperation run = await RunAsync(context =>
+        [
+            Changing("a") with { Apply = _ => ReportHost(context), ContinuesWithoutFailedHosts = true },
+            Changing("b") with { Apply = _ => canContinue ? Task.CompletedTask : throw new HostsFailedException() },
+            Changing("c"),
+        ]);
+
+        Assert.Equal((expected, "EtcdMemberServes", canContinue), (run.Outcome, Assert.Single(run.ErrorIds()), _calls.Contains("apply c")));
+    }
+
+    [Fact]
+    public async Task With_nothing_to_change_only_the_phases_that_are_always_verified_run_and_can_fail()
+    {
+        EtcdOperation run = await RunAsync(_ =>
+        [
+            new("a", "Check it") { Verify = Step("verify a") },
+            new("b", "Check it") { Verify = Fail(EtcdError.EtcdStillServes), IsAlwaysVerified = true },
+        ]);
+
+        Assert.Equal((EtcdRunOutcome.Failed, "b"), (run.Outcome, Assert.Single(run.Phases).Id));
+        Assert.Equal(["observe"], _calls);
+        Assert.False(Directory.Exists(_folder["staging"]));
+    }
+
+    [Fact]
     public async Task After_Ctrl_C_no_further_phase_starts_and_the_staging_folder_is_unlocked()
     {
         using var stop = new CancellationTokenSource();

@@ -4,7 +4,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Host.Kubelet;
 using EtcdHa.Core.Tests.Staging;
@@ -157,28 +156,30 @@ internal sealed class TestCluster : IAsyncDisposable
         return Assert.IsType<EtcdPlan>(plan);
     }
 
-    public async Task<EtcdRun> RunAsync(EtcdPlan plan, IRunJournal? journal = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
+    /// <summary>Runs a plan as Invoke-EtcdPlan does. Hosts that fail go to <see cref="Failures"/>; other errors are thrown.</summary>
+    public async Task<EtcdRun> RunAsync(EtcdPlan plan, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
     {
         await using ClusterHosts hosts = Connections();
-        var runner = new PlanRunner(Context(hosts, health) with
+        ClusterContext context = Context(hosts, health).WithRun() with
         {
-            Run = new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(Topology), OperationLog.Silent),
-            Journal = journal,
             Settings = Settings with { MayLoseQuorum = mayLoseQuorum },
-        });
-        return await runner.RunAsync(plan, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
-    }
-
-    /// <summary>Runs a plan that may end with an exception.</summary>
-    public async Task TryRunAsync(EtcdPlan plan, IRunJournal journal)
-    {
+            Events = new() { Verbose = verbose ?? (_ => { }) },
+        };
         try
         {
-            await RunAsync(plan, journal);
+            EtcdOperation? operation = await Runner.RunAsync(
+                context, run => new InstallProcedure(run, plan), _ => Task.FromResult(true),
+                cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
+            return (EtcdRun)operation!.Details.Single();
         }
-        catch (EtcdHaException)
+        catch (ProcedureFailedException e)
         {
-            // What the workstation does not live to see.
+            foreach (Failure failure in e.Failures)
+            {
+                Failures[failure.Member ?? throw failure.Error] = failure.Error;
+            }
+
+            return (EtcdRun)e.Operation.Details.Single();
         }
     }
 

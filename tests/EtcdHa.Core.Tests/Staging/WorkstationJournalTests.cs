@@ -1,8 +1,5 @@
-using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Staging;
 
@@ -100,18 +97,14 @@ public sealed class WorkstationJournalTests
 
     [Integration]
     [Fact]
-    public async Task A_run_is_written_step_by_step_and_one_that_changes_nothing_is_not()
+    public async Task A_run_is_written_phase_by_phase_and_one_that_changes_nothing_is_not()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
-        var run = new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(cluster.Topology), OperationLog.Silent);
-        using (var journal = new RunJournal(run, TimeProvider.System))
-        {
-            cluster.Topology = (await cluster.RunAsync(plan, journal)).Topology;
-        }
+        cluster.Topology = (await cluster.RunAsync(plan)).Topology;
 
         EtcdRunJournal written = Assert.Single(WorkstationJournal.Read(cluster.StagingPath));
-        Assert.Equal((EtcdRunState.Completed, plan.Steps.Count), (written.State, written.Steps.Count));
+        Assert.Equal((EtcdRunState.Completed, 4), (written.State, written.Steps.Count));
         Assert.All(written.Steps, s => Assert.True(s.Succeeded, s.ToString()));
         string text = await File.ReadAllTextAsync(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken);
         Assert.DoesNotContain("PRIVATE KEY", text, StringComparison.Ordinal);
@@ -119,29 +112,24 @@ public sealed class WorkstationJournalTests
 
         EtcdPlan none = await cluster.PlanAsync();
         Assert.True(none.IsEmpty, none.Summary);
-        using (var journal = new RunJournal(run, TimeProvider.System))
-        {
-            await cluster.RunAsync(none, journal);
-        }
+        await cluster.RunAsync(none);
 
         Assert.Equal(text, await File.ReadAllTextAsync(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken));
     }
 
     [Integration]
     [Fact]
-    public async Task Fault24_a_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_reached()
+    public async Task Fault24_a_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_changed()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
-        int before = cluster.Host.Traffic.Count;
+        string before = cluster.Host.Snapshot();
         using StagingLock? held = StagingLock.TryTake(cluster.StagingPath);
-        var run = new HostRun(RunIdentity.OfThisProcess("Invoke-EtcdPlan", DateTimeOffset.UtcNow).On(cluster.Topology), OperationLog.Silent);
-        using var journal = new RunJournal(run, TimeProvider.System);
 
-        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => cluster.RunAsync(plan, journal));
+        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => cluster.RunAsync(plan));
 
         Assert.Equal("StagingLocked", error.ErrorId);
-        Assert.Equal(before, cluster.Host.Traffic.Count);
+        Assert.Equal(before, cluster.Host.Snapshot());
     }
 
     private static JournalLine Line(string kind, string runId) => new() { Kind = kind, RunId = runId, At = At };

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Architecture;
 
-/// <summary>Cmdlets change hosts through the runner. The lists name what has not moved to it yet, and may only get shorter.</summary>
+/// <summary>Cmdlets change hosts through the runner.</summary>
 public sealed partial class RunnerUseTests
 {
     private static readonly (string Name, string Text)[] Commands =
@@ -14,22 +14,16 @@ public sealed partial class RunnerUseTests
 
     [Fact]
     public void No_cmdlet_refers_to_the_quorum_guard_or_a_lock()
-        => Assert.Equal(["GuardedCommand"], Commands.Where(file => GuardOrLock().IsMatch(file.Text)).Select(file => file.Name));
+        => Assert.Empty(Commands.Where(file => GuardOrLock().IsMatch(file.Text)).Select(file => file.Name));
 
     [Fact]
     public void Every_cmdlet_that_declares_a_change_creates_a_procedure()
     {
-        string[] install =
-        [
-            "CopyEtcdMemberFilesCommand", "InstallEtcdClusterCommand", "InstallEtcdImageCommand", "InstallEtcdKubeletServiceCommand",
-            "InstallEtcdStaticPodCommand",
-        ];
-
         // These pass the cluster guard, but change none of a member's files.
         string[] others = ["GetEtcdPlanCommand", "MoveEtcdLeaderCommand", "UnlockEtcdHostCommand"];
 
         Assert.Equal(
-            install.Concat(others).Order(),
+            others,
             Commands.Where(file => file.Text.Contains("override ChangeRequest", StringComparison.Ordinal)
                 && !file.Text.Contains("override Procedure Create(", StringComparison.Ordinal)).Select(file => file.Name).Order());
     }

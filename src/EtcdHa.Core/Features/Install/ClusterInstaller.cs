@@ -2,140 +2,189 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The whole way to a healthy cluster: plan, ask, check the hosts, run, check the files, wait for health.</summary>
-internal sealed class ClusterInstaller(ClusterContext context)
+/// <summary>One plan of an install, with the actions and the verification of <see cref="InstallProcedure"/>.</summary>
+internal sealed class ClusterInstaller
 {
-    private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(250);
+    private readonly ClusterContext _context;
+    private readonly Planned _planned;
+    private readonly InstallOptions _options;
+    private readonly HostFailures _failures;
+    private readonly RunRecorder _recorder;
+    private readonly long _observedAt;
+    private EtcdRun _run;
+    private bool _isVerified;
 
-    /// <summary>For a member that joins: the time that it has to get the others' data. A learner of etcd 3.4 answers nobody before
-    /// that.</summary>
-    public TimeSpan? CatchUpTimeout { get; init; }
+    /// <param name="approved">The plan that was confirmed. An earlier run may have taken some of its steps.</param>
+    /// <param name="planned">What is left to do.</param>
+    public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, Planned planned, InstallOptions options)
+    {
+        (_context, Request, _planned, _options) = (context, request, planned, options);
+        (_failures, _observedAt) = (new(context.Events), context.Clock.GetTimestamp());
+        _run = new()
+        {
+            RunId = context.Run.Identity.RunId,
+            Topology = request.Topology,
+            StagingPath = request.StagingPath,
+            Plan = approved,
+            StartedAt = context.Clock.GetUtcNow(),
+            ModuleVersion = ModuleVersion,
+            Operator = context.Run.Identity.Owner,
+            Command = context.Run.Identity.Command,
+        };
 
-    /// <summary>False when the caller takes the first scheduled backup of a cluster that this run starts.</summary>
-    public bool TakesFirstBackup { get; init; } = true;
+        // The steps have the flags that apply now, and the numbers of the approved plan.
+        _recorder = new(_run, context.Events, context.Clock)
+        {
+            Steps = [.. approved.Steps.Select(s => PlanDrift.Same(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
+        };
+        _recorder.Steps.Where(s => PlanDrift.Same(s, Plan.Steps) is null).ToList().ForEach(_recorder.AlreadyDone);
+        Members = new(context, request, planned, _recorder, _failures);
+    }
 
-    /// <summary>What else is to be done once the members were started, before their health is waited for.</summary>
-    public Func<CancellationToken, Task> Started { get; init; } = _ => Task.CompletedTask;
+    public static string ModuleVersion { get; } = typeof(ClusterInstaller).Assembly.GetName().Version?.ToString(3) ?? "";
+
+    public PlanRequest Request { get; }
+
+    public EtcdPlan Plan => _planned.Plan!;
+
+    public MemberRunner Members { get; }
+
+    /// <summary>True if the plan starts a majority of a cluster of which no member runs.</summary>
+    public bool StartsCluster
+        => !Plan.IsEmpty && !Plan.Hosts.Any(h => h.IsEtcdRunning) && Request.Members.Count > Request.Topology.Members.Count / 2;
+
+    public Phase Preflight => InstallPhase.Preflight(_context, Request, anyData: false, _planned.Facts);
+
+    /// <summary>The record of the run so far.</summary>
+    public EtcdRun Result
+    {
+        get
+        {
+            IReadOnlyList<EtcdPlanStepResult> steps = _recorder.ResultsWithSkipped;
+            bool hasChangedHost = steps.Any(r => IsDone(r) && r.Step.HostName is not null);
+            return _run with
+            {
+                EndedAt = _context.Clock.GetUtcNow(),
+                Steps = steps,
+                Reason = _failures.Count > 0 ? _failures.ToString() : _run.Reason,
+                Outcome = _isVerified && _failures.Count == 0 ? (steps.Count == 0 ? EtcdRunOutcome.Unchanged : EtcdRunOutcome.Completed)
+                    : hasChangedHost || steps.Count == 0 ? EtcdRunOutcome.Partial
+                    : EtcdRunOutcome.Failed,
+            };
+        }
+    }
 
     private TimeSpan HealthTimeout
-        => CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
+        => _options.CatchUpTimeout > _context.Settings.HealthTimeout ? _options.CatchUpTimeout.Value : _context.Settings.HealthTimeout;
 
-    /// <param name="mayRun">Asked with the plan; false: nothing is touched.</param>
-    /// <param name="checkHosts">True: every host is checked as by <c>Test-EtcdHost</c> before anything is touched.</param>
-    /// <param name="failed">Told what is not right at the end.</param>
-    /// <param name="cancellationToken">Stops it at the next safe point.</param>
-    /// <returns>The record; null when nothing was run, which was told.</returns>
-    /// <exception cref="EtcdHaException">As <see cref="PlanRunner.RunAsync"/>.</exception>
-    public async Task<EtcdRun?> InstallAsync(
-        PlanRequest request, Func<EtcdPlan, Task<bool>> mayRun, bool checkHosts, Action<EtcdHaException> failed,
-        CancellationToken cancellationToken)
+    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Has(member))];
+
+    public async Task WriteStagingFolderAsync(CancellationToken cancellationToken)
     {
-        DateTimeOffset start = context.Clock.GetUtcNow();
-        using KeyPool? keys = StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
-        var planner = new ClusterPlanner(context);
-        Planned planned = await planner.PlanAsync(request, cancellationToken);
-        if (planned.Plan is not { } plan)
+        ILookup<bool, (EtcdPlanStep Planned, WorkstationStep Step)> steps = _recorder.Open
+            .Where(s => s.Phase == EtcdPlanPhase.Workstation)
+            .Select(planned => (planned, _planned.Staged.Steps.First(s => s.Target == planned.Target)))
+            .ToLookup(s => s.Item2.IsIndependent);
+        foreach ((EtcdPlanStep planned, WorkstationStep step) in steps[false])
         {
-            return null;
+            await MakeAsync(planned, step);
         }
 
-        foreach (string warning in plan.Warnings)
+        await Task.WhenAll(steps[true].Select(s => MakeAsync(s.Planned, s.Step)));
+
+        async Task MakeAsync(EtcdPlanStep planned, WorkstationStep step)
         {
-            context.Events.Warning(warning);
+            _recorder.Start(planned);
+            await step.MakeAsync(_context.Clock.GetUtcNow(), cancellationToken);
+            _recorder.Done(planned, planned.After.Sha256);
+        }
+    }
+
+    /// <summary>Checks the files of the hosts that have not failed, waits until their members are healthy, and records the ID of a new
+    /// cluster. Wrong files and unhealthy members are reported.</summary>
+    /// <returns>The topology afterwards.</returns>
+    /// <exception cref="HostsFailedException">All hosts have failed before.</exception>
+    public async Task<EtcdTopology> VerifyAsync(CancellationToken cancellationToken)
+    {
+        if (Installed.Length == 0)
+        {
+            throw new HostsFailedException();
         }
 
-        // While somebody thought about the question, anything may have happened on the hosts.
-        long asked = context.Clock.GetTimestamp();
-        bool may = await mayRun(plan);
-        IReadOnlyList<MemberFacts>? known = context.Clock.GetElapsedTime(asked) < AtOnce ? planned.Facts : null;
-        EtcdRun run;
-        IEnumerable<IReadOnlyList<CheckedFile>> found;
-        if (plan.IsEmpty)
+        if (!_options.IsDryRun)
         {
-            if (may)
-            {
-                context.BeginChanges();
-                await context.Hosts.EndEarlierRunsAsync(cancellationToken);
-            }
-
-            run = Unchanged(plan, start);
-            found = planned.Facts.Select(facts => facts.Answer.Of(FilesOf(facts.Target)));
-        }
-        else
-        {
-            if (!may || (checkHosts && !await PassPreflightAsync(request, cancellationToken, known: known)))
-            {
-                return null;
-            }
-
-            run = await new PlanRunner(context) { Keys = keys, AwaitsHealth = true }.RunAsync(plan, cancellationToken);
-            if (run.Outcome == EtcdRunOutcome.Failed)
-            {
-                return run;
-            }
-
-            PlanRequest after = request with { Topology = run.Topology, Members = [.. request.Members.Where(m => IsValid(run, m))] };
-            found = await context.ObserveHostsAsync(after, ObserveFinalStateAsync, cancellationToken);
+            await FinishChangesAsync(cancellationToken);
         }
 
+        IEnumerable<IReadOnlyList<CheckedFile>> found = Plan.IsEmpty
+            ? _planned.Facts.Select(facts => facts.Answer.Of(FilesOf(facts.Target)))
+            : await _context.With(_failures.Events)
+                .ObserveHostsAsync(Request with { Members = Installed }, ObserveFinalStateAsync, cancellationToken);
         EtcdFileCheck[] files = [.. found.SelectMany(host => host).Select(f => f.Row)];
         string wrong = string.Join("; ", files.Where(f => !f.Passed).Select(f => $"{f.Member}: {f.Path}: {string.Join(", ", f.Findings)}"));
         if (wrong.Length > 0)
         {
-            failed(new EtcdHostException(EtcdError.ClusterFilesWrong, wrong) { Subject = run.Topology });
+            _context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesWrong, wrong) { Subject = _run.Topology });
         }
 
-        await Started(cancellationToken);
-        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(request, run, may, asked, cancellationToken);
-        if (why.Length > 0)
+        await _options.Started(cancellationToken);
+        (IReadOnlyList<EtcdEndpointHealth> rows, string why) = await AwaitHealthAsync(cancellationToken);
+        _run = _run with
         {
-            failed(
-                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, HealthTimeout.TotalSeconds, why) { Subject = run.Topology });
-        }
-        else if (!plan.IsEmpty && planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null }))
-        {
-            await CompareDataAsync(run.Topology, cancellationToken);
-        }
-
-        bool hasStartedCluster = !plan.Hosts.Any(h => h.IsEtcdRunning) && request.Members.Count > run.Topology.Members.Count / 2;
-        if (TakesFirstBackup && why.Length == 0 && hasStartedCluster && !plan.IsEmpty && run.Topology.BackupSchedule is not null)
-        {
-            await new BackupSchedule(context.With(run.Topology))
-                .TakeFirstBackupAsync([.. request.Members.Where(m => IsValid(run, m))], cancellationToken);
-        }
-
-        string reason = wrong.Length > 0 ? "not every file is as wanted" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "";
-        EtcdRun ended = run with
-        {
-            Topology = TopologyRecorder.RecordFirstBuild(run.Topology, request.StagingPath, rows, context.Events.Warning),
-            EndedAt = context.Clock.GetUtcNow(),
             Files = files,
             Health = rows,
-            Outcome = reason.Length == 0 ? run.Outcome : EtcdRunOutcome.Partial,
-            Reason = run.Reason.Length > 0 ? run.Reason : reason,
+            Reason = wrong.Length > 0 ? "some files are not as desired" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "",
         };
-        if (ended.Outcome != run.Outcome)
+        if (why.Length > 0)
         {
-            // The journal has it as completed, as its steps were.
-            context.Journal?.End(ended);
+            _context.Events.Failed(
+                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, HealthTimeout.TotalSeconds, why) { Subject = _run.Topology });
+        }
+        else if (!Plan.IsEmpty && _planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null }))
+        {
+            await CompareDataAsync(_run.Topology, cancellationToken);
         }
 
-        return ended;
+        if (!_options.IsDryRun)
+        {
+            EtcdTopology recorded = TopologyRecorder.RecordFirstBuild(_run.Topology, _run.StagingPath, rows, _context.Events.Warning);
+            _run = _run with { Topology = recorded };
+        }
+
+        _isVerified = _run.Reason.Length == 0;
+        return _run.Topology;
+    }
+
+    public Task TakeFirstBackupAsync(CancellationToken cancellationToken)
+        => new BackupSchedule(_context.With(_run.Topology)).TakeFirstBackupAsync(_isVerified ? Installed : [], cancellationToken);
+
+    private static bool IsDone(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
+
+    // An interrupted run may have left nothing to do on a host but to end its journal.
+    private Task FinishChangesAsync(CancellationToken cancellationToken)
+    {
+        if (!Plan.IsEmpty)
+        {
+            CaKeyPlacement.Record(_run.Topology, _run.StagingPath, _context.Events.Warning);
+        }
+
+        _context.BeginChanges();
+        return _context.With(_failures.Events).ForEachHostAsync(
+            Installed, async (member, token) => await (await _context.Hosts.OpenAsync(member, token)).EndEarlierRunAsync(token),
+            cancellationToken);
     }
 
     // A member that was started on existing data may have other data than its peers, and still answer as healthy.
     private async Task CompareDataAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
-        ClusterView view = await context.With(topology).ObserveAsync([], cancellationToken);
-        await DataComparison.CheckStartedAsync(context.Etcd, view, topology.Members, context.Events.Warning, cancellationToken);
+        ClusterView view = await _context.With(topology).ObserveAsync([], cancellationToken);
+        await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
     // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.
@@ -147,97 +196,36 @@ internal sealed class ClusterInstaller(ClusterContext context)
     }
 
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
-        => MemberFilesChecker.Query(target, target.Expected(), context.Clock.GetUtcNow());
-
-    private static bool IsValid(EtcdRun run, EtcdMember member) => !run.Steps
-        .Where(r => r.Step.HostName is not null && r.Step.Member?.Name == member.Name)
-        .Any(r => r.Outcome is EtcdPlanStepOutcome.Failed or EtcdPlanStepOutcome.Skipped);
-
-    private EtcdRun Unchanged(EtcdPlan plan, DateTimeOffset start) => new()
-    {
-        RunId = context.Run.Identity.RunId,
-        Topology = plan.Topology,
-        StagingPath = plan.StagingPath,
-        Plan = plan,
-        StartedAt = start,
-        Outcome = EtcdRunOutcome.Unchanged,
-        ModuleVersion = PlanRunner.ModuleVersion,
-        Operator = context.Run.Identity.Owner,
-    };
-
-    /// <summary>Checks the hosts as <c>Test-EtcdHost</c> does; what is an error is told of each.</summary>
-    /// <param name="anyData">True: whose data lies there does not matter, as none of it stays.</param>
-    /// <param name="known">What the hosts have told just now.</param>
-    public async Task<bool> PassPreflightAsync(
-        PlanRequest request, CancellationToken cancellationToken, bool anyData = false,
-        IReadOnlyList<MemberFacts>? known = null)
-    {
-        PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
-            m,
-            new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
-            context.Hosts.NameOf,
-            member => context.Hosts.OpenAsync(member, cancellationToken))));
-        IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
-            request.Topology,
-            [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
-            new PreflightOptions(StaleData: request.Settings.StaleData, IsVerdictEnough: true),
-            context.Clock,
-            text => context.Events.Progress(null, text),
-            cancellationToken);
-        rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
-
-        // Files that are not as wanted are steps of the plan, which was shown.
-        foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsMended))
-        {
-            context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
-        }
-
-        EtcdHostCheck[] errors = [.. rows.Where(r => r.Severity == EtcdCheckSeverity.Error)];
-        foreach (IGrouping<string, EtcdHostCheck> host in errors.GroupBy(r => r.HostName))
-        {
-            EtcdMember member = host.First().Member;
-            string why = string.Join("; ", host.Select(Text));
-            context.Events.HostFailed(member, new EtcdHostException(EtcdError.HostNotFit, host.Key, why) { Subject = member });
-        }
-
-        return errors.Length == 0;
-    }
-
-    private static string Text(EtcdHostCheck row)
-    {
-        bool isNamed = row.Target.Length == 0 || row.Finding.Contains(row.Target, StringComparison.Ordinal);
-        return $"{row.Check}{(isNamed ? "" : " " + row.Target)}: {row.Finding}";
-    }
+        => MemberFilesChecker.Query(target, target.Expected(), _context.Clock.GetUtcNow());
 
     // Returns why the cluster is not healthy, too; empty when it is.
-    private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(
-        PlanRequest request, EtcdRun run, bool mayChange, long begunAt, CancellationToken cancellationToken)
+    private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(CancellationToken cancellationToken)
     {
-        var backOff = new CrashBackOff(run.Topology, context.Hosts, context.Run.Log, context.Clock);
-        context.Events.Progress(null, "Waiting until the cluster is healthy");
+        (EtcdTopology topology, bool mayChange) = (_run.Topology, !_options.IsDryRun);
+        var backOff = new CrashBackOff(topology, _context.Hosts, _context.Run.Log, _context.Clock);
+        _context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
-            () => context.Etcd.CheckAsync(run.Topology, cancellationToken), IsEnough, HealthTimeout, ReportAsync, context.Clock,
+            () => _context.Etcd.CheckAsync(topology, cancellationToken), IsEnough, HealthTimeout, ReportAsync, _context.Clock,
             cancellationToken);
         foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
         {
-            context.Events.Warning(warning);
+            _context.Events.Warning(warning);
         }
 
         // A run that may not change anything restarts nothing, so the last crash is still the reason.
-        TimeSpan? maxAge = mayChange ? context.Clock.GetElapsedTime(begunAt) : null;
-        var reasons = new HealthReasons(context.Hosts);
-        return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(run.Topology, rows, cancellationToken, maxAge));
+        TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
+        var reasons = new HealthReasons(_context.Hosts);
+        return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));
 
-        bool IsEnough(EtcdEndpointHealth row)
-            => row.Healthy || !request.Members.Any(m => m.Name == row.Member!.Name) || !IsValid(run, row.Member!);
+        bool IsEnough(EtcdEndpointHealth row) => row.Healthy || !Installed.Any(m => m.Name == row.Member!.Name);
 
         async Task ReportAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
         {
             foreach (EtcdEndpointHealth row in now)
             {
-                string? coming = CatchUpTimeout is not null && row.MemberId is null
-                    ? await ComingAsync(run.Topology, row.Member!, now, cancellationToken) : null;
-                context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
+                string? coming = _options.CatchUpTimeout is not null && row.MemberId is null
+                    ? await ComingAsync(topology, row.Member!, now, cancellationToken) : null;
+                _context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
             }
 
             await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
@@ -250,7 +238,7 @@ internal sealed class ClusterInstaller(ClusterContext context)
     {
         try
         {
-            HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+            HostSession session = await _context.Hosts.OpenAsync(member, cancellationToken);
             return await session.QueryAsync(DataDirectoryState.ReceivedQuery(topology), cancellationToken) is { } came
                 ? $"Getting the data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
         }

@@ -88,10 +88,27 @@ internal sealed class ClusterPlanner(ClusterContext context)
         return new Planned(plan is null ? null : plan with { Warnings = warnings }, staged, looks);
     }
 
-    /// <summary>The part of a plan that is on the workstation; no host is connected to.</summary>
-    /// <param name="request">What for; its topology has its token.</param>
-    public static EtcdPlan PlanWorkstation(PlanRequest request, DateTimeOffset now)
-        => Plan(request, Look(request, now), [], NoDecisions, now);
+    /// <summary>Refuses a plan whose steps on the workstation no longer match the staging folder. No host is connected to.</summary>
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>.</exception>
+    public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
+    {
+        PlanRequest request = RequestOf(plan);
+        PlanDrift.Refuse(plan, Plan(request, Look(request, now), [], NoDecisions, now));
+    }
+
+    /// <summary>The request that makes the same plan again.</summary>
+    public static PlanRequest RequestOf(EtcdPlan plan)
+    {
+        // A resumed first build stays one, although the members that did start may have given the cluster its ID.
+        EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
+        if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
+        {
+            topology = topology with { ClusterId = plan.Topology.ClusterId };
+        }
+
+        IEnumerable<EtcdMember> members = plan.Hosts.Select(h => topology.Members.First(m => m.Name == h.Member.Name));
+        return new(topology, [.. members], plan.StagingPath, plan.Settings);
+    }
 
     private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
         => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, now, request.Keys);

@@ -2,6 +2,8 @@ using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
@@ -16,24 +18,37 @@ internal static class InstallPhase
     /// <param name="effect">What the manifest does to etcd, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] Changes(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect) =>
     [
-        .. from member in members
+        .. KubeletChanges(topology, members),
+        .. FileChanges(topology, members),
+        .. Change.On(topology.BackupSchedule is null ? [] : members, $"install {BackupUnits.TimerPath}"),
+        .. ManifestChanges(topology, members, effect),
+    ];
+
+    public static IEnumerable<EtcdPhaseChange> KubeletChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
+        => from member in members
            let kubelet = KubeletOptions.Of(topology, member)
            select new EtcdPhaseChange(
-               member.Name, $"if they differ, write {kubelet.DropInPath} and {kubelet.ConfigPath}, and restart the kubelet"),
+               member.Name, $"if they differ, write {kubelet.DropInPath} and {kubelet.ConfigPath}, and restart the kubelet");
+
+    public static EtcdPhaseChange[] FileChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members) =>
+    [
         .. Change.On(
             members, $"if they differ, write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}"),
         .. Change.On(members.Where(topology.HoldsCaKey), "its host gets the CA's private key (caKeyHost)"),
-        .. Change.On(topology.BackupSchedule is null ? [] : members, $"install {BackupUnits.TimerPath}"),
-        .. Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}"),
     ];
+
+    /// <param name="effect">As in <see cref="Changes"/>.</param>
+    public static EtcdPhaseChange[] ManifestChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect)
+        => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>The checks of Test-EtcdHost. They write temporary files and listen on etcd's ports. So they are not a precondition, which
     /// runs without a lock and with -WhatIf, but the first phase.</summary>
     /// <param name="anyData">True if it does not matter whose data the hosts have, because none of it stays.</param>
-    public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData)
+    /// <param name="known">The facts of an install that follows at once; null if other phases come first.</param>
+    public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
         => new("preflight", $"Run the checks of Test-EtcdHost on {string.Join(", ", request.Members)}")
         {
-            Verify = request.Members.Count == 0 ? null : token => new ClusterInstaller(context).PassPreflightAsync(request, token, anyData),
+            Verify = request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, token),
         };
 
     /// <summary>Refuses a host that has another CA, which the install would refuse after earlier phases have changed the cluster.</summary>
@@ -49,8 +64,79 @@ internal static class InstallPhase
             cancellationToken);
     }
 
-    /// <summary>Installs the members and waits until they are healthy. Hosts that fail are reported. The caller holds the locks.</summary>
-    public static Task RunAsync(
-        ClusterInstaller installer, ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
-        => installer.InstallAsync(request, _ => Task.FromResult(true), checkHosts: false, context.Events.Failed, cancellationToken);
+    /// <summary>Runs the phases of <see cref="InstallProcedure"/> inside a phase of another procedure, which holds the locks. Hosts that
+    /// fail are reported.</summary>
+    /// <returns>Null if a host could not be planned.</returns>
+    public static async Task<EtcdRun?> RunAsync(
+        ClusterContext context, PlanRequest request, InstallOptions options, CancellationToken cancellationToken)
+    {
+        var failures = new HostFailures(context.Events);
+        await using var install = new InstallProcedure(context.With(failures.Events), request) { Options = options };
+        try
+        {
+            IReadOnlyList<Phase> phases = (await install.PlanAsync(cancellationToken)).Phases;
+            foreach (PhaseStep precondition in phases.SelectMany(phase => phase.Preconditions))
+            {
+                await precondition(cancellationToken);
+            }
+
+            foreach (Phase phase in phases)
+            {
+                int before = failures.Count;
+                await (phase.Pending.Count > 0 ? phase.Apply! : phase.Verify!)(cancellationToken);
+                if (failures.Count > before && !phase.ContinuesWithoutFailedHosts)
+                {
+                    break;
+                }
+            }
+        }
+        catch (HostsFailedException)
+        {
+            // Each host has been reported.
+        }
+
+        return install.Result;
+    }
+
+    private static async Task CheckHostsAsync(
+        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known, CancellationToken cancellationToken)
+    {
+        PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
+            m,
+            new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
+            context.Hosts.NameOf,
+            member => context.Hosts.OpenAsync(member, cancellationToken))));
+        IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
+            request.Topology,
+            [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
+            new PreflightOptions(StaleData: request.Settings.StaleData, IsVerdictEnough: true),
+            context.Clock,
+            text => context.Events.Progress(null, text),
+            cancellationToken);
+        rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
+
+        // An interrupted first install may have configured a kubelet without starting it. The next phase starts it.
+        string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsNone).Select(facts => facts.Member.Name)];
+        rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsMended: true } || !unstarted.Contains(r.Member.Name))];
+
+        // Files that are not as wanted are steps of the plan, which was shown.
+        foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsMended))
+        {
+            context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
+        }
+
+        EtcdHostCheck[] errors = [.. rows.Where(r => r.Severity == EtcdCheckSeverity.Error)];
+        foreach (IGrouping<string, EtcdHostCheck> host in errors.GroupBy(r => r.HostName))
+        {
+            EtcdMember member = host.First().Member;
+            string why = string.Join("; ", host.Select(Text));
+            context.Events.HostFailed(member, new EtcdHostException(EtcdError.HostNotFit, host.Key, why) { Subject = member });
+        }
+    }
+
+    private static string Text(EtcdHostCheck row)
+    {
+        bool isNamed = row.Target.Length == 0 || row.Finding.Contains(row.Target, StringComparison.Ordinal);
+        return $"{row.Check}{(isNamed ? "" : " " + row.Target)}: {row.Finding}";
+    }
 }

@@ -1,11 +1,25 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>"Set up a High Availability etcd cluster with kubeadm", in the page's order, from the first host on.</summary>
-internal static class InstallProcedure
+/// <summary>"Set up a High Availability etcd cluster with kubeadm": makes the staging folder and the hosts match the topology.</summary>
+/// <param name="request">The topology, the members to install and the settings.</param>
+internal sealed class InstallProcedure(ClusterContext context, PlanRequest request) : Procedure<ClusterInstaller>(context)
 {
+    private readonly DateTimeOffset _startedAt = context.Clock.GetUtcNow();
+    private EtcdPlan? _approved;
+    private KeyPool? _keys;
+    private ClusterInstaller? _installer;
+
+    /// <summary>Runs a plan of Get-EtcdPlan. A change that this plan does not show is refused.</summary>
+    public InstallProcedure(ClusterContext context, EtcdPlan saved)
+        : this(context, ClusterPlanner.RequestOf(saved))
+        => _approved = saved;
+
     /// <summary>The parts that are done on every member's host.</summary>
     public static IReadOnlyList<HostPhase> OnHosts { get; } =
     [
@@ -21,4 +35,111 @@ internal static class InstallProcedure
         string[] texts = [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
         return MemberFacts.AtAsync(session, target, OnHosts.SelectMany(phase => phase.Queries(target)), texts, cancellationToken);
     }
+
+    public InstallOptions Options { get; init; } = new();
+
+    /// <summary>The plan's steps with their results; null if there is no plan.</summary>
+    public EtcdRun? Result => _installer is null ? null : _installer.Result with { StartedAt = _startedAt };
+
+    public override object? FinalDetail(EtcdRunOutcome outcome)
+        => outcome == EtcdRunOutcome.Refused || Result is not { } run ? null : run with { Outcome = outcome };
+
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanBreaksQuorum</c>.</exception>
+    public static Task RequireQuorum(EtcdPlan plan, OperationSettings settings) => plan.KeepsQuorum || settings.MayLoseQuorum
+        ? Task.CompletedTask
+        : throw new EtcdPlanException(EtcdError.EtcdPlanBreaksQuorum, plan.Summary) { Subject = plan };
+
+    protected override ProcedurePlan Plan(ClusterInstaller state)
+    {
+        (ClusterInstaller install, EtcdPlan plan) = (state, state.Plan);
+        EtcdMember[] oneByOne = [.. install.Members.OneByOne];
+        EtcdPlanStep[] together = [.. plan.Steps.Where(step => step.HostName is not null && !oneByOne.Contains(step.Member))];
+        return new($"Install {plan.Topology}",
+        [
+            install.Preflight.When(Options.ChecksHosts && !plan.IsEmpty),
+            new("write-staging-folder", "Create the configurations and certificates in the staging folder")
+            {
+                Pending = Changes(plan.Steps.Where(step => step.HostName is null)),
+                Apply = async token =>
+                {
+                    await install.WriteStagingFolderAsync(token);
+                    Topology = install.Result.Topology;
+                },
+            },
+            new("prepare-hosts", "Configure the kubelet, and copy the certificates and kubeadm configurations")
+            {
+                Pending = Changes(together.Where(step => step.Phase != EtcdPlanPhase.StaticPod)),
+                Apply = install.Members.PrepareAsync,
+                ContinuesWithoutFailedHosts = true,
+            },
+            new("start-members", "Create the static pod manifests on all hosts at once, so that a new cluster has a majority")
+            {
+                Pending = Changes(together.Where(step => step.Phase == EtcdPlanPhase.StaticPod)),
+                Apply = install.Members.StartAsync,
+                ContinuesWithoutFailedHosts = true,
+            },
+            new("update-members", "Change the running members one at a time, the leader last")
+            {
+                Pending = Changes(plan.Steps.Where(step => step.HostName is not null).Except(together)),
+                Apply = install.Members.RollAsync,
+            },
+            new("verify-cluster", "Verify the members' files, and wait until etcd is healthy")
+            {
+                // -WhatIf shows a plan that loses the quorum, and its summary says so.
+                Preconditions = Options.IsDryRun ? [] : [_ => RequireQuorum(plan, Context.Settings), _ => Options.Check(plan)],
+                Verify = async token => Topology = await install.VerifyAsync(token),
+                IsAlwaysVerified = true,
+            },
+            new Phase("first-backup", "Take the first scheduled backup")
+            {
+                Pending = Change.OnCluster("run the backup service"),
+                Apply = install.TakeFirstBackupAsync,
+            }.When(Options.TakesFirstBackup && install.StartsCluster && plan.Topology.BackupSchedule is not null),
+        ])
+        {
+            Details = PlanText.Of(plan),
+            Lock = token => ClusterLock.AcquireAsync(Context.Hosts, install.Request.Members, token),
+        };
+    }
+
+    // The first plan is the one that is confirmed. It has the token of a new cluster, so the second observation uses its topology.
+    protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
+    {
+        _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
+        PlanRequest current = (_approved is null ? request : ClusterPlanner.RequestOf(_approved)) with { Keys = _keys };
+        if (_approved is not null)
+        {
+            ClusterPlanner.RequireCurrentOnWorkstation(_approved, Context.Clock.GetUtcNow());
+        }
+
+        Planned planned = await new ClusterPlanner(Context).PlanAsync(current, cancellationToken);
+        EtcdPlan plan = planned.Plan ?? throw new HostsFailedException();
+        if (_approved is not null)
+        {
+            PlanDrift.Refuse(_approved, plan);
+        }
+
+        _approved ??= plan;
+        plan.Warnings.ToList().ForEach(Context.Events.Warning);
+        return _installer = new(Context.With(plan.Topology), current with { Topology = plan.Topology }, _approved, planned, Options);
+    }
+
+    protected override ValueTask CloseAsync()
+    {
+        _keys?.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    // The details of the plan list the files, and PlanDrift compares them between the two observations.
+    private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
+    [
+        .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch
+        {
+            EtcdPlanPhase.Workstation => "write the files listed above",
+            EtcdPlanPhase.Kubelet => step.RestartsUnit is null ? "configure the kubelet" : "restart the kubelet",
+            EtcdPlanPhase.Files => "copy files",
+            EtcdPlanPhase.BackupTimer => "install the backup timer",
+            _ => step.RestartsEtcd ? "write the manifest, and restart etcd" : "set up the data directory and the manifest",
+        })).Distinct(),
+    ];
 }

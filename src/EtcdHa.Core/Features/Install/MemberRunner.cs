@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
@@ -7,83 +6,68 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Takes a plan's steps on the members' hosts, by the code of the single steps' cmdlets, and through the quorum guard.</summary>
+/// <summary>Takes a plan's steps on the members' hosts, with the code of the single steps and through the quorum guard.</summary>
+/// <param name="planned">The plan, and the facts that it was made of while the hosts were locked.</param>
 internal sealed class MemberRunner(
-    ClusterContext context, PlanRequest request, QuorumGuard quorumGuard, RunRecorder recorder, HostFailures failures)
+    ClusterContext context, PlanRequest request, Planned planned, RunRecorder recorder, HostFailures failures)
 {
-    /// <inheritdoc cref="PlanRunner.AwaitsHealth"/>
-    public bool AwaitsHealth { get; init; }
+    private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
 
-    /// <param name="now">The plan as it would be now.</param>
-    /// <param name="facts">What it was made of, behind the hosts' locks.</param>
-    /// <param name="cancellationToken">Stops before the next batch of a host.</param>
-    public async Task RunAsync(EtcdPlan now, IReadOnlyList<MemberFacts> facts, CancellationToken cancellationToken)
+    /// <summary>The members whose changes disrupt a running etcd.</summary>
+    public IReadOnlyList<EtcdMember> OneByOne { get; } =
+        [.. request.Members.Where(m => planned.Plan!.Steps.Any(s => s.IsDisruptive && s.Member?.Name == m.Name))];
+
+    /// <summary>Does everything that does not start etcd, on the hosts that are not in <see cref="OneByOne"/>.</summary>
+    public Task PrepareAsync(CancellationToken cancellationToken) => TogetherAsync(startsEtcd: false, cancellationToken);
+
+    /// <exception cref="HostsFailedException">The cluster is new, and no majority of its hosts is ready.</exception>
+    public Task StartAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdMember> disturbed = await TogetherAsync(now, facts, cancellationToken);
+        EtcdPlan plan = planned.Plan!;
+        int all = request.Topology.Members.Count;
+        int ready = all - failures.Count;
+        if (OneByOne.Count == 0 && !plan.Hosts.Any(h => h.IsEtcdRunning) && ready < plan.Quorum && request.Members.Count > 1)
+        {
+            recorder.GiveUp(recorder.Open, string.Create(
+                CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {plan.Quorum}"));
+            throw new HostsFailedException();
+        }
 
-        // A host that failed may have its member down: no other one must be touched.
+        return TogetherAsync(startsEtcd: true, cancellationToken);
+    }
+
+    /// <exception cref="HostsFailedException">A host has failed before. Its member may be down, so no other one is disrupted.</exception>
+    public Task RollAsync(CancellationToken cancellationToken)
+    {
         if (failures.Count > 0)
         {
-            foreach (EtcdMember member in disturbed)
-            {
-                Skip(member);
-            }
-        }
-        else if (disturbed.Count > 0)
-        {
-            await quorumGuard.RollAsync(
-                disturbed, (member, token) => PhasesAsync(member, InstallProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
-                (member, _) => Skip(member), cancellationToken);
+            OneByOne.ToList().ForEach(Skip);
+            throw new HostsFailedException();
         }
 
-        await context.With(failures.Events).ForEachHostAsync(
-            request.Members.Where(m => !failures.Has(m)),
-            async (member, token) => await (await context.Hosts.OpenAsync(member, token)).EndEarlierRunAsync(token),
-            cancellationToken);
+        return _quorumGuard.RollAsync(
+            OneByOne, (member, token) => PhasesAsync(member, InstallProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
+            (member, _) => Skip(member), cancellationToken);
     }
 
-    // Hosts without an etcd that could be disturbed: together, and together once more to start, as a new cluster needs a majority.
-    // Returns the members that are to be done alone.
-    private async Task<IReadOnlyList<EtcdMember>> TogetherAsync(
-        EtcdPlan now, IReadOnlyList<MemberFacts> facts, CancellationToken cancellationToken)
-    {
-        var alone = new ConcurrentDictionary<string, bool>(
-            request.Members.Where(m => recorder.OpenAt(m).Any(s => s.IsDisruptive)).Select(m => KeyValuePair.Create(m.Name, true)));
-        bool isNew = alone.IsEmpty && !now.Hosts.Any(h => h.IsEtcdRunning);
-        foreach (IGrouping<bool, HostPhase> phases in InstallProcedure.OnHosts.GroupBy(p => p.StartsEtcd))
+    private Task TogetherAsync(bool startsEtcd, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
+        request.Members.Except(OneByOne).Where(m => !failures.Has(m)),
+        context.Settings.ThrottleLimit,
+        failures.Events with { HostFailed = Abandon },
+        async (member, token) =>
         {
-            int all = request.Topology.Members.Count;
-            int ready = all - failures.Count;
-            if (phases.Key && isNew && ready < now.Quorum && request.Members.Count > 1)
+            try
             {
-                string reason = string.Create(
-                    CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {now.Quorum}");
-                recorder.GiveUp(recorder.Open.Where(s => phases.Any(p => p.Part == s.Phase)), reason);
-                break;
+                // A step that starts etcd inspects the host again.
+                MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
+                await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
-
-            await ParallelHosts.ForEachHostAsync(
-                request.Members.Where(m => !failures.Has(m) && !alone.ContainsKey(m.Name)),
-                context.Settings.ThrottleLimit,
-                failures.Events with { HostFailed = Abandon },
-                async (member, token) =>
-                {
-                    try
-                    {
-                        // Whatever starts an etcd is decided on a look of its own.
-                        MemberFacts? known = phases.Key ? null : facts.First(l => l.Member.Name == member.Name);
-                        await PhasesAsync(member, phases, isAlone: false, known, token);
-                    }
-                    catch (DisruptionDeferredException)
-                    {
-                        alone[member.Name] = true;
-                    }
-                },
-                cancellationToken);
-        }
-
-        return [.. request.Members.Where(m => alone.ContainsKey(m.Name) && !failures.Has(m))];
-    }
+            catch (DisruptionDeferredException)
+            {
+                throw new EtcdClusterException(EtcdError.PlanChanged, member, "a change next to its etcd, which has just started");
+            }
+        },
+        cancellationToken);
 
     // On a host without an etcd the next phase begins as soon as the one before only waits.
     private async Task PhasesAsync(
@@ -98,7 +82,7 @@ internal sealed class MemberRunner(
             StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,
-                EtcdVerifiesKubelet = AwaitsHealth && known is { Etcd.MayRun: false },
+                EtcdVerifiesKubelet = known is { Etcd.MayRun: false },
                 OnlyWaits = known is { Etcd.IsNone: true } ? waits.SetResult : null,
                 Now = context.Clock.GetUtcNow(),
                 Known = known?.Answer,
@@ -121,8 +105,8 @@ internal sealed class MemberRunner(
         failures.Events.Progress(member, phase.Doing);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         MemberTarget target = request.Target(member, session);
-        var watch = new QuorumGuardHook(isAlone ? quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
-        await phase.ApplyAsync(session, target, tools with { Hook = watch }, cancellationToken);
+        var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
+        await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
         // The answer to a batch that was applied may have been lost: then the next look found it as wanted.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))

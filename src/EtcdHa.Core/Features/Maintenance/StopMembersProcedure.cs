@@ -31,8 +31,9 @@ internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList
 
     private async Task StopAsync(CancellationToken cancellationToken)
     {
-        await Context.OnHostsAsync(
-            members, (member, session, token) => MemberStop.StopAsync(QuorumGuard, session, Topology, member, token), cancellationToken);
+        await Context.ForEachHostAsync(members, async (member, token)
+            => await MemberStop.StopAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), Topology, member, token),
+            cancellationToken);
         (await Context.StatusOfAsync(await ObserveAsync(cancellationToken), members, cancellationToken)).ForEach(Context.Events.Detail);
     }
 }

@@ -104,9 +104,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
 
     /// <summary>Makes the member's host match the topology, and waits until etcd is healthy. A failure is reported.</summary>
-    /// <param name="catchUp">As <see cref="ClusterInstaller.CatchUpTimeout"/>.</param>
+    /// <param name="catchUp">As <see cref="InstallOptions.CatchUpTimeout"/>.</param>
     public Task InstallAsync(TimeSpan? catchUp, CancellationToken cancellationToken)
-        => InstallPhase.RunAsync(new(context) { CatchUpTimeout = catchUp }, context, _request, cancellationToken);
+        => InstallPhase.RunAsync(context, _request, new() { CatchUpTimeout = catchUp }, cancellationToken);
 
     /// <param name="catchUp">The time that the learner has to get the cluster's data.</param>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotCaughtUp</c>: it is still a learner, which does not affect the quorum.</exception>

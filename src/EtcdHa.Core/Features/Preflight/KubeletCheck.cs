@@ -36,6 +36,8 @@ internal sealed class KubeletCheck : IHostCheck
             : isConfigured ? Error(
                 EtcdHostCheckKind.Kubelet, $"does not run ({state}), though it is configured to run etcd",
                 "See journalctl -u kubelet on the host; Install-EtcdKubeletService starts it again and shows why it does not stay up.")
+                with
+            { IsMended = true }
             : Inform(
                 EtcdHostCheckKind.Kubelet, $"does not run yet ({state}): it is not configured",
                 "Install-EtcdKubeletService configures and starts it.");

@@ -173,8 +173,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     public Task StartAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken) => InstallPhase.RunAsync(
-        new(context) { Started = token => DisarmAsync(restored, token), TakesFirstBackup = false }, context,
-        Install(restored, state.Members),
+        context, Install(restored, state.Members), new() { Started = token => DisarmAsync(restored, token), TakesFirstBackup = false },
         cancellationToken);
 
     public async Task VerifyAsync(RestoreState state, CancellationToken cancellationToken)

@@ -207,9 +207,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
 
-        return plan is { KeepsQuorum: false } && !Context.Settings.MayLoseQuorum
-            ? throw new EtcdPlanException(EtcdError.EtcdPlanBreaksQuorum, plan.Summary) { Subject = plan }
-            : Task.CompletedTask;
+        return plan is null ? Task.CompletedTask : InstallProcedure.RequireQuorum(plan, Context.Settings);
     }
 
     private Task CompareDataAsync(ClusterView view, CancellationToken cancellationToken)
@@ -280,10 +278,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     // Returns false if a host failed, which was reported.
     private async Task<bool> InstallAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
     {
-        var installer = new ClusterInstaller(
-            Context with { Topology = hop, Settings = Context.Settings with { ChecksV2Store = state.Upgrade.ChecksV2Store } });
-        EtcdRun? run = await installer.InstallAsync(
-            Install(state, hop), MayRunAsync, checkHosts: hop != state.Upgrade.Hops[0], Context.Events.Failed, cancellationToken);
+        EtcdRun? run = await InstallPhase.RunAsync(
+            Context with { Topology = hop, Settings = Context.Settings with { ChecksV2Store = state.Upgrade.ChecksV2Store } },
+            Install(state, hop), new() { ChecksHosts = hop != state.Upgrade.Hops[0], Check = RequireOnlyEtcdChanges }, cancellationToken);
         if (run is null)
         {
             return false;
@@ -299,12 +296,6 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         Context.Events.Detail(run);
         return run.Outcome is EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged;
-
-        async Task<bool> MayRunAsync(EtcdPlan plan)
-        {
-            await RequireOnlyEtcdChanges(plan);
-            return true;
-        }
     }
 
     private async Task FinishAsync(UpgradeState state, CancellationToken cancellationToken)

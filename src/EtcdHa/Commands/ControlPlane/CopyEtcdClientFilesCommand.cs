@@ -1,15 +1,8 @@
-using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Connections;
-using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
@@ -40,9 +33,8 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdClientFiles", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdClientFiles))]
-public sealed class CopyEtcdClientFilesCommand : SshCommand
+public sealed class CopyEtcdClientFilesCommand : StepCommand
 {
-    private readonly object _recording = new();
     private string? _directory;
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
@@ -65,10 +57,6 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>How many hosts are worked on at the same time. Results come as hosts are done, not in the order of the input.</summary>
-    [Parameter, ValidateRange(1, 1024)]
-    public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
-
     private protected override void Begin()
     {
         if (CertificatesDirectory is { } directory)
@@ -84,98 +72,22 @@ public sealed class CopyEtcdClientFilesCommand : SshCommand
             ControlPlaneRules.RequireHosts(topology);
         }
 
-        ControlPlaneRules.RequireOneDirectory(topology, Hosts(topology), DirectoryOf(topology));
+        ControlPlaneRules.RequireOneDirectory(topology, SshTarget ?? topology.ControlPlaneHosts(), DirectoryOf(topology));
     }
 
-    // Asked about one host at a time, when all input is there.
-    private protected override string? Effect => null;
-
-    private protected override StagingUse Staging => StagingUse.Needed;
+    private protected override string Activity => "Copying client files";
 
     // One client certificate a cluster: the first of the members chosen.
     private protected override bool IsPerTopology => true;
 
-    private protected override async Task ProcessAsync(
-        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
-    {
-        var copies = new List<(MemberWork Work, EtcdSshTarget Host, ResolvedSshTarget Target)>();
-        foreach ((MemberWork work, EtcdSshTarget host, ResolvedSshTarget target) in members.SelectMany(Copies))
-        {
-            string effect = $"Copy ca.crt and the API server's client certificate of {work.Member}";
-            if (await pipeline.ShouldProcessAsync(target.ToString(), effect))
-            {
-                copies.Add((work, host, target));
-            }
-        }
+    // Only the members' hosts show whether the staging folder still has the cluster's CA.
+    private protected override Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
+        => cluster.Topology.ClusterId is null
+            ? Task.CompletedTask
+            : cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
 
-        // All are checked before the first host is connected to; read again then, so that keys are not kept in memory.
-        foreach (MemberWork work in copies.Select(c => c.Work).Distinct())
-        {
-            Read(work);
-        }
-
-        ISshConnector connector = Connector(pipeline);
-
-        // Only the members' hosts show whether the staging folder still has the cluster's CA.
-        foreach (MemberWork work in copies.Select(c => c.Work).Distinct().Where(w => w.Topology.ClusterId is not null))
-        {
-            await using var cluster = new ClusterWork(
-                work.Topology, [], work.StagingPath, ThrottleLimit, "Inspecting the members", pipeline, connector, Targets);
-            await cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
-        }
-
-        await HostFanOut.RunAsync(
-            pipeline,
-            "Copying client files",
-            copies,
-            copy => copy.Target.ToString(),
-            ThrottleLimit,
-            async (copy, output, token) =>
-            {
-                output.Log.Verbose(Reaching(copy.Target));
-                var run = new HostRun(ThisRun.On(copy.Work.Topology), output.Log);
-                await using HostSession session = await HostSession.OpenAsync(
-                    connector, copy.Target, run, token, output.Log);
-                EtcdTopology topology = copy.Work.Topology;
-                EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
-                    session, topology, Read(copy.Work), DirectoryOf(topology), Force, new StepTools(output.Log), token);
-                output.Write(files with { Topology = Record(copy.Work, copy.Host, output.Log.Warning) });
-                await session.EndEarlierRunAsync(token);
-            },
-            cancellationToken);
-    }
-
-    private IReadOnlyList<EtcdSshTarget> Hosts(EtcdTopology topology) => SshTarget ?? topology.ControlPlaneHosts();
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new ClientFilesProcedure(context, members[0], SshTarget, DirectoryOf(context.Topology)) { ReplacesCa = Force };
 
     private string DirectoryOf(EtcdTopology topology) => _directory ?? topology.ControlPlaneCertificatesDirectory;
-
-    private IEnumerable<(MemberWork Work, EtcdSshTarget Host, ResolvedSshTarget Target)> Copies(MemberWork work) => Hosts(work.Topology)
-        .Select(host => (work, host, Target: Targets.Resolve(host, work.Topology))).DistinctBy(copy => copy.Target.ToString());
-
-    // Each host is recorded as soon as it has the files, so that an interrupted run does not lose it.
-    private EtcdTopology Record(MemberWork work, EtcdSshTarget host, Action<string> warn)
-    {
-        lock (_recording)
-        {
-            TopologyRecorder.Record(work.Topology, work.StagingPath, copy => With(copy, [host]), warn);
-        }
-
-        // All results carry the same topology, so that the next cmdlet in the pipeline sees one cluster.
-        return With(work.Topology, Hosts(work.Topology));
-
-        EtcdTopology With(EtcdTopology copy, IReadOnlyList<EtcdSshTarget> hosts)
-        {
-            copy = copy with
-            {
-                ControlPlane = copy.ControlPlane ?? work.Topology.ControlPlane,
-                ControlPlaneCertificatesDirectory = DirectoryOf(work.Topology),
-            };
-
-            // A listed host stays as each copy has it: the operator's file may use relative paths.
-            return copy.WithControlPlaneHosts(hosts.Where(h => SshTarget is not null || copy.FindControlPlaneHost(h) is null));
-        }
-    }
-
-    private static StagedClient Read(MemberWork work)
-        => StagedMember.ReadClient(work.StagingPath, work.Topology, work.Member, DateTimeOffset.UtcNow);
 }

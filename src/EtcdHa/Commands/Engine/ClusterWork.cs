@@ -3,7 +3,6 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
@@ -31,7 +30,6 @@ internal sealed class ClusterWork(
 
     private readonly Dictionary<string, HostProgress.Child> _progress = [];
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
-    private readonly List<RunJournal> _journals = [];
     private EtcdClusterClient? _etcd;
 
     public EtcdTopology Topology => topology;
@@ -103,24 +101,6 @@ internal sealed class ClusterWork(
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
 
-    /// <summary>Asks whether a plan may be run: -WhatIf shows it, -Confirm shows it and asks. About an empty one there is nothing to
-    /// ask, but running it ends what an interrupted run left, so that -WhatIf keeps it from being run, too.</summary>
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanBreaksQuorum</c>.</exception>
-    public async Task<bool> MayRunAsync(EtcdPlan plan, bool mayLoseQuorum, bool isWhatIf, bool asks = true)
-    {
-        if (plan.IsEmpty)
-        {
-            pipeline.WriteVerbose(plan.Summary);
-            return !isWhatIf;
-        }
-
-        string text = PlanText.Of(plan);
-        bool may = !asks || await pipeline.ShouldProcessAsync(text, text + " Run it?", "Run the plan");
-        return may && !plan.KeepsQuorum && !mayLoseQuorum
-            ? throw new EtcdPlanException(EtcdError.EtcdPlanBreaksQuorum, plan.Summary) { Subject = plan }
-            : may;
-    }
-
     /// <summary>Asks the members with a certificate of the caller's, directly or through SSH.</summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
@@ -128,19 +108,31 @@ internal sealed class ClusterWork(
     /// <param name="identity">The run, already on its cluster.</param>
     /// <param name="settings">The operation's limits, apart from the throttle limit.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
+        => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
+
+    /// <summary>Runs a procedure and writes its <see cref="EtcdOperation"/>, unless it was refused or not confirmed.</summary>
+    /// <param name="asks">False runs the plan without showing it.</param>
+    /// <exception cref="ProcedureFailedException">The run did not complete.</exception>
+    public async Task RunAsync(
+        ClusterContext context, Func<ClusterContext, Procedure> create, bool asks, CancellationToken cancellationToken)
     {
-        HostRun run = RunOf(identity);
-        _journals.Add(new RunJournal(run, TimeProvider.System));
-        return Context with { Run = run, Journal = _journals[^1], Settings = settings with { ThrottleLimit = throttleLimit } };
+        Func<string, Task<bool>> confirm = asks ? ConfirmAsync : _ => Task.FromResult(true);
+        try
+        {
+            if (await Runner.RunAsync(context, create, confirm, cancellationToken) is { } operation)
+            {
+                pipeline.WriteObject(operation);
+            }
+        }
+        catch (ProcedureFailedException e) when (e.Operation.Outcome != EtcdRunOutcome.Refused)
+        {
+            pipeline.WriteObject(e.Operation);
+            throw;
+        }
     }
 
-    /// <summary>As <see cref="ContextFor"/>, and the hosts may be changed from now on.</summary>
-    public ClusterContext Begin(RunIdentity identity, OperationSettings? settings = null)
-    {
-        ClusterContext context = ContextFor(identity.On(topology), settings ?? new());
-        context.BeginChanges();
-        return context;
-    }
+    /// <summary>Shows a plan for -WhatIf, or asks for its confirmation.</summary>
+    public Task<bool> ConfirmAsync(string plan) => pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", activity);
 
     /// <summary>The alarms that are raised now.</summary>
     public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(CancellationToken cancellationToken)
@@ -172,12 +164,11 @@ internal sealed class ClusterWork(
         _parent.Complete();
         try
         {
-            _journals.ForEach(journal => journal.Dispose());
             await (_etcd?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
         finally
         {
-            // A journal that cannot be written must not keep the hosts locked.
+            // A client that cannot be closed must not keep the hosts locked.
             await Hosts.DisposeAsync();
         }
     }

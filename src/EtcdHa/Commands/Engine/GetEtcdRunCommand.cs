@@ -9,8 +9,8 @@ namespace EtcdHa.Commands;
 /// <para>Every command that changes a host takes the host's lock and writes its steps into a journal there (/var/lib/etcdha, root only), so
 /// that any workstation can see them: who, since when, which step, and how it ended. The newest 20 runs are kept. Nothing on the hosts is
 /// changed by looking.</para>
-/// <para>What Invoke-EtcdPlan and Install-EtcdCluster do is also in the staging folder's journal (journal.jsonl), step by step, with the
-/// workstation's own; of that Member and HostName are empty.</para>
+/// <para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and
+/// HostName are empty in those rows.</para>
 /// <para>A run whose state is Running holds the lock; ExpiresAt is when others may go on from where it was, if no further sign of life
 /// comes. Interrupted: its workstation was lost, or the connection, or the host restarted. The next run says so, cleans up what was left,
 /// and goes on.</para>

@@ -23,7 +23,6 @@ public abstract class HostCommand : SshCommand
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         ISshConnector connector = Connector(pipeline);
-        members = await CompleteAsync(members, pipeline, cancellationToken);
         int succeeded = 0;
         Dictionary<(EtcdTopology, string), Lazy<Task<ClusterWork?>>> guarded = members.GroupBy(w => (w.Topology, w.StagingPath))
             .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => PassGuardAsync([.. group])));
@@ -67,7 +66,6 @@ public abstract class HostCommand : SshCommand
                 Interlocked.Increment(ref succeeded);
             },
             cancellationToken);
-        await FinishAsync(pipeline, cancellationToken);
         if (Verdict(members.Count - succeeded) is { } verdict)
         {
             pipeline.WriteObject(verdict);
@@ -89,11 +87,6 @@ public abstract class HostCommand : SshCommand
         }
     }
 
-    /// <summary>Makes the decisions that depend on all hosts, before any host is changed.</summary>
-    /// <returns>The members, with a topology that has these decisions.</returns>
-    private protected virtual Task<IReadOnlyList<MemberWork>> CompleteAsync(
-        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken) => Task.FromResult(members);
-
     /// <summary>Refuses a host's work before it is connected to, off the pipeline thread.</summary>
     private protected virtual void Prepare(MemberWork work)
     {
@@ -101,9 +94,6 @@ public abstract class HostCommand : SshCommand
 
     /// <summary>Works on one host, off the pipeline thread.</summary>
     private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
-
-    /// <summary>What is left to do when all hosts were worked on, off the pipeline thread.</summary>
-    private protected virtual Task FinishAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>What is written after all hosts are done, or null.</summary>
     private protected virtual object? Verdict(int failedHosts) => null;

@@ -8,7 +8,7 @@ internal static class InvocationExtensions
     /// for.</summary>
     public static RunIdentity ToRun(this InvocationInfo invocation)
     {
-        const string Switch = nameof(GuardedCommand.AllowQuorumLoss);
+        const string Switch = nameof(DisruptiveStepCommand.AllowQuorumLoss);
         bool mayLoseQuorum =
             invocation.BoundParameters.TryGetValue(Switch, out object? given) && given is SwitchParameter { IsPresent: true };
         return RunIdentity.OfThisProcess(invocation.MyCommand.Name + (mayLoseQuorum ? $" -{Switch}" : ""), DateTimeOffset.UtcNow);

@@ -17,27 +17,17 @@ public abstract class ProcedureCommand : ClusterCommand
     /// <summary>False for a cmdlet that refuses to work on only some members.</summary>
     private protected virtual bool AllowsSomeMembers => true;
 
-    private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    /// <summary>False if the operator has turned off the confirmation with a switch of the cmdlet.</summary>
+    private protected virtual bool Asks => true;
+
+    private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         if (!AllowsSomeMembers)
         {
             RequireAllMembers(cluster.Topology, cluster.Members);
         }
 
-        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits) with { Journal = null };
-        try
-        {
-            if (await Runner.RunAsync(context, run => Create(run, cluster.Members), ConfirmAsync, cancellationToken) is { } operation)
-            {
-                cluster.Pipeline.WriteObject(operation);
-            }
-        }
-        catch (ProcedureFailedException e) when (e.Operation.Outcome != EtcdRunOutcome.Refused)
-        {
-            cluster.Pipeline.WriteObject(e.Operation);
-            throw;
-        }
-
-        Task<bool> ConfirmAsync(string plan) => cluster.Pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", Activity);
+        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits);
+        return cluster.RunAsync(context, run => Create(run, cluster.Members), Asks, cancellationToken);
     }
 }

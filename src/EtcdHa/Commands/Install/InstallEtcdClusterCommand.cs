@@ -1,36 +1,43 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Brings a cluster to what its topology wants: plans, asks, checks the hosts, runs, checks every file, and waits until etcd is
-/// healthy.</summary>
+/// <summary>Installs a cluster, or makes an existing cluster match its topology.</summary>
 /// <remarks>
-/// <para>The plan is Get-EtcdPlan's and the run Invoke-EtcdPlan's, made of the same steps as the single cmdlets. Before anything is touched
-/// it is asked about, unless -Force or -Confirm:$false is given, and every host is checked as by Test-EtcdHost: what that calls an error is
-/// one, and nothing is touched; warnings are told.</para>
-/// <para>A cluster that is right already is looked at and asked for its health, and nothing changes. A run in which a host failed is
-/// Partial: run it again, and it goes on with that host. Where a member does not become healthy, the error tells what etcd said last on its
-/// host.</para>
-/// <para>The result is the record of the run: the plan, every step with its time, every file's check and every endpoint's health. -WhatIf
-/// shows the plan and changes nothing.</para>
+/// <para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Force or -Confirm:$false is given. It then checks
+/// the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and
+/// changes nothing.</para>
+/// <para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts
+/// are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy,
+/// the error has the last lines of its log.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Set up a cluster</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster</code>
-/// <para>Asks once, and ends with the record of the run.</para>
+/// <para>Shows the plan, asks once, and prints a line for each phase.</para>
 /// </example>
 /// <example>
-/// <summary>Keep a cluster right from a scheduler</summary>
-/// <code>$run = Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster -Confirm:$false; if ($run.Outcome -notin 'Unchanged', 'Completed') {
-/// exit 1 }</code>
-/// <para>Changes only what is not right, and tells it by the exit code.</para>
+/// <summary>Remove drift from a scheduled job</summary>
+/// <code>(Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster -Confirm:$false -ErrorAction Stop).Outcome</code>
+/// <para>Changes only what differs, and returns Unchanged or Completed. Any other outcome ends the script.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(EtcdRun))]
-public sealed class InstallEtcdClusterCommand : PlanCommand
+[OutputType(typeof(EtcdOperation))]
+public sealed class InstallEtcdClusterCommand : ProcedureCommand
 {
     private bool _asks = true;
     private bool _isWhatIf;
+
+    /// <summary>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says
+    /// whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The
+    /// member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</summary>
+    [Parameter]
+    public EtcdStaleData StaleData { get; set; }
 
     /// <summary>Seconds a kubelet has to come up after its restart.</summary>
     [Parameter, ValidateRange(1, 600)]
@@ -69,14 +76,21 @@ public sealed class InstallEtcdClusterCommand : PlanCommand
         _asks = !Force || _isWhatIf || MyInvocation.BoundParameters.ContainsKey("Confirm");
     }
 
-    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected override bool Asks => _asks;
+
+    private protected override OperationSettings Limits => new()
     {
-        Task<bool> MayRunAsync(EtcdPlan plan) => cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf, _asks);
-        var run = new ClusterRun(cluster, ThisRun, TimeoutSec, HealthTimeoutSec, AllowQuorumLoss);
-        EtcdPlanSettings settings = Settings with { DisableBootstrap = DisableBootstrap };
-        if (await run.InstallAsync(settings, MayRunAsync, !SkipHostCheck, cancellationToken) is { } ended)
+        KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec),
+        HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec),
+        MayLoseQuorum = AllowQuorumLoss,
+    };
+
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+    {
+        var settings = new EtcdPlanSettings { StaleData = StaleData, DisableBootstrap = DisableBootstrap };
+        return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
-            cluster.Pipeline.WriteObject(ended);
-        }
+            Options = new() { ChecksHosts = !SkipHostCheck, IsDryRun = _isWhatIf },
+        };
     }
 }

@@ -1,7 +1,6 @@
-using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Commands;
@@ -30,7 +29,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdImage", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdHostImage))]
-public sealed class InstallEtcdImageCommand : HostCommand
+public sealed class InstallEtcdImageCommand : StepCommand
 {
     /// <summary>Seconds the pull may take.</summary>
     [Parameter, ValidateRange(1, 86400)]
@@ -39,14 +38,11 @@ public sealed class InstallEtcdImageCommand : HostCommand
     private protected override string Activity => "Pulling the etcd image";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
-    private protected override string Effect => "Pull the etcd image";
+
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
-    private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
-    {
-        output.Write(await ImagePuller.PullAsync(
-            session, work.Target(session), TimeSpan.FromSeconds(TimeoutSec), output.Log, cancellationToken));
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new ImageStep(context, members) { Timeout = TimeSpan.FromSeconds(TimeoutSec) };
 }

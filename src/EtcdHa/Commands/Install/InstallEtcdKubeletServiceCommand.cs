@@ -1,7 +1,7 @@
-using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
@@ -35,7 +35,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdKubeletService))]
-public sealed class InstallEtcdKubeletServiceCommand : GuardedCommand
+public sealed class InstallEtcdKubeletServiceCommand : DisruptiveStepCommand
 {
     /// <summary>Seconds the kubelet has to come up.</summary>
     [Parameter, ValidateRange(1, 600)]
@@ -44,13 +44,11 @@ public sealed class InstallEtcdKubeletServiceCommand : GuardedCommand
     private protected override string Activity => "Configuring the kubelet";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureKubelet, members);
-    private protected override string Effect => "Place the kubelet's drop-in and configuration, restart the kubelet when they changed";
 
-    private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, IChangeHook watch, CancellationToken cancellationToken)
-    {
-        MemberTarget target = work.Target(session);
-        var tools = new StepTools(output.Log, watch) { KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec) };
-        output.Write(await KubeletInstaller.InstallAsync(session, target, target.Kubelet, tools, cancellationToken));
-    }
+    private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    private protected override OperationSettings Limits => base.Limits with { KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec) };
+
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new KubeletStep(context, members);
 }

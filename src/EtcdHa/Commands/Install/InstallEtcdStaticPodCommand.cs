@@ -1,9 +1,6 @@
-using EtcdHa.Async;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
@@ -31,7 +28,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdStaticPod))]
-public sealed class InstallEtcdStaticPodCommand : GuardedCommand
+public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
 {
     /// <summary>What writes the manifest: Native (EtcdHa, the default) or Kubeadm (kubeadm on the host).</summary>
     [Parameter]
@@ -50,23 +47,11 @@ public sealed class InstallEtcdStaticPodCommand : GuardedCommand
     private protected override string Activity => "Installing the etcd static pod";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
-    private protected override string Effect => "Place the etcd static pod manifest";
+
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);
 
-    private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, IChangeHook watch, CancellationToken cancellationToken)
-    {
-        ExpectedFiles? expected = SkipFileCheck ? null : StagedMember.Expect(work.StagingPath, work.Member, includesCaKey: false);
-        MemberTarget target = work.Target(session) with { Settings = new EtcdPlanSettings { StaleData = StaleData } };
-        EtcdStaticPod pod = await StaticPodInstaller.InstallAsync(
-            session, target, expected, Generator, new StepTools(output.Log, watch), cancellationToken);
-        if (pod.Status == EtcdChange.Unchanged)
-        {
-            // An earlier step of the pipeline may have repaired the file that made etcd crash.
-            await CrashBackOff.TryClearAsync(session, work.Topology, work.Member, output.Log, cancellationToken);
-        }
-
-        output.Write(pod);
-    }
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new StaticPodStep(context, members) { Generator = Generator, StaleData = StaleData, SkipsFileCheck = SkipFileCheck };
 }

@@ -1,6 +1,8 @@
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
@@ -11,36 +13,31 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Runs a plan: changes what it says on the workstation and the hosts, and nothing else.</summary>
+/// <summary>Runs a plan of Get-EtcdPlan, and makes no change that the plan does not show.</summary>
 /// <remarks>
-/// <para>Every host is looked at again before anything is touched; when something is neither as it was when the plan was made nor as the
-/// plan leaves it, the plan is refused with host, path, before and now. So is one whose file was edited to show something else than it
-/// does. A plan that was interrupted is run again and goes on where it was.</para>
-/// <para>Hosts are worked on together, and all members of a new cluster start together. Members that run already and would be restarted are
-/// taken one at a time, the leader last, the next one only when the cluster is healthy again. A host that fails is an error of its own; the
-/// others finish what still helps. A host without an etcd gets its files and keys while its kubelet comes up, so also where that fails;
-/// Uninstall-EtcdMember takes them out of their place again.</para>
-/// <para>-WhatIf shows the plan and changes nothing. A plan that loses the quorum, such as a restart of a single member, is refused, unless
-/// -AllowQuorumLoss is given.</para>
+/// <para>The command first inspects every host again. It refuses the plan if a file is neither as it was when the plan was made nor as the
+/// plan leaves it, or if the plan's file was edited. Run the same plan again to resume an interrupted run.</para>
+/// <para>The phases are those of Install-EtcdCluster, without the checks of Test-EtcdHost. All members of a new cluster start together.
+/// Running members restart one at a time, the leader last. The command then verifies every file and waits until etcd is healthy.</para>
+/// <para>-WhatIf shows the steps that are left and changes nothing. A plan that loses the quorum, such as the restart of a single member,
+/// is refused without -AllowQuorumLoss.</para>
+/// <para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check.
+/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
-/// <summary>Look, then run</summary>
+/// <summary>Review a plan, then run it</summary>
 /// <code>$plan = $topology | Get-EtcdPlan; $plan; $plan | Invoke-EtcdPlan</code>
-/// <para>One row a step, as they are done.</para>
+/// <para>Prints a line for each phase.</para>
 /// </example>
 /// <example>
-/// <summary>Run a saved plan and keep the record</summary>
-/// <code>$run = Import-EtcdPlan ./plan.json | Invoke-EtcdPlan -PassThru</code>
-/// <para>The record of the run: every step with its time, how it ended and why.</para>
+/// <summary>Run a saved plan and list its steps</summary>
+/// <code>(Import-EtcdPlan ./plan.json | Invoke-EtcdPlan).Details.Steps</code>
+/// <para>Shows every step with its outcome and duration.</para>
 /// </example>
-[Cmdlet(VerbsLifecycle.Invoke, "EtcdPlan", SupportsShouldProcess = true, DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdPlanStepResult), ParameterSetName = [Rows])]
-[OutputType(typeof(EtcdRun), ParameterSetName = [Record])]
+[Cmdlet(VerbsLifecycle.Invoke, "EtcdPlan", SupportsShouldProcess = true)]
+[OutputType(typeof(EtcdOperation))]
 public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
 {
-    private const string Rows = "Rows";
-    private const string Record = "Record";
-
     private readonly List<EtcdPlan> _plans = [];
     private SshConnectionLease? _connections;
     private RunIdentity? _run;
@@ -58,17 +55,13 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     [Parameter, ValidateRange(1, 600)]
     public int TimeoutSec { get; set; } = 30;
 
-    /// <summary>Seconds the cluster has to be healthy before and after a running member is restarted.</summary>
+    /// <summary>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</summary>
     [Parameter, ValidateRange(1, 86400)]
     public int HealthTimeoutSec { get; set; } = 120;
 
     /// <summary>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
-
-    /// <summary>Gives the record of the run when it has ended, instead of one row a step.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = Record)]
-    public SwitchParameter PassThru { get; set; }
 
     /// <summary>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host,
     /// and given to sudo when it asks. Jump hosts do not get it.</summary>
@@ -108,31 +101,40 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         foreach (EtcdPlan plan in _plans)
         {
             EtcdMember[] members = [.. plan.Hosts.Select(h => h.Member)];
-            await pipeline.AttemptAsync(plan, async () =>
+            try
             {
                 await using var cluster = new ClusterWork(
                     StagedTopology.Resolve(plan.Topology, plan.StagingPath), members, plan.StagingPath, ThrottleLimit, "Running the plan",
                     pipeline, connector, targets);
-                await RunAsync(plan, cluster, cancellationToken);
-            });
+                await cluster.FinishAsync(RunAsync(plan, cluster, cancellationToken));
+            }
+            catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && _plans.Count > 1)
+            {
+                // The other plans are for other clusters.
+                pipeline.WriteError(ErrorRecords.From(e, plan, plan.Topology.ToString()));
+            }
         }
     }
 
+    private OperationSettings Limits => new()
+    {
+        KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec),
+        HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec),
+        MayLoseQuorum = AllowQuorumLoss,
+    };
+
     private async Task RunAsync(EtcdPlan plan, ClusterWork cluster, CancellationToken cancellationToken)
     {
-        if (await cluster.MayRunAsync(plan, AllowQuorumLoss, _isWhatIf))
+        if (!_isWhatIf)
         {
-            // A plan file says which hosts are connected to, so an edited one is refused before the guard connects to them.
-            PlanRunner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
-            await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _run, cancellationToken);
-            var run = new ClusterRun(cluster, _run!, TimeoutSec, HealthTimeoutSec, AllowQuorumLoss);
-            Action<EtcdPlanStepResult>? row = PassThru ? null : cluster.Pipeline.WriteObject;
-            EtcdRun ended = await run.RunAsync(plan, row, cancellationToken);
-            cluster.Pipeline.WriteVerbose($"{ended.Outcome}: {ended.Plan.Summary} {ended.Reason}");
-            if (PassThru)
-            {
-                cluster.Pipeline.WriteObject(ended);
-            }
+            await InstallProcedure.RequireQuorum(plan, Limits);
         }
+
+        // A plan file says which hosts are connected to, so an edited one is refused before the guard connects to them.
+        ClusterPlanner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
+        await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
+        await cluster.RunAsync(
+            cluster.ContextFor(_run!.On(plan.Topology, PlanDocument.Sha256(plan)), Limits),
+            context => new InstallProcedure(context, plan) { Options = new() { IsDryRun = _isWhatIf } }, asks: true, cancellationToken);
     }
 }

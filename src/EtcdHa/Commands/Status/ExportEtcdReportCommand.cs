@@ -91,9 +91,9 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    /// <summary>What Invoke-EtcdPlan -PassThru gives: the report then holds its plan and its steps with their times.</summary>
+    /// <summary>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
-    public EtcdRun? Run { get; set; }
+    public EtcdOperation? Run { get; set; }
 
     private protected override string Activity => "Looking at hosts";
     private protected override StagingUse Staging => StagingUse.IfPresent;
@@ -108,7 +108,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         });
     }
 
-    private protected override void Collect() => _runs.Add(Run);
+    private protected override void Collect() => _runs.Add(Run?.Details.OfType<EtcdRun>().LastOrDefault());
 
     private protected override void Check(EtcdTopology topology)
     {

@@ -57,7 +57,7 @@ public abstract class SshCommand : MemberCommand
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
     /// <summary>Passes the cluster guard, if the cmdlet changes hosts.</summary>
-    private protected Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected virtual Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => ChangeOf(cluster.Members) is { } request
             ? cluster.GuardAsync(request, _mayWrite ? ThisRun : null, cancellationToken)
             : Task.CompletedTask;

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -84,9 +85,10 @@ public sealed class ClusterInstallerTests
     {
         await using ClusterHosts hosts = cluster.Connections();
         var settings = new OperationSettings { HealthTimeout = TimeSpan.FromMilliseconds(1) };
-        var installer = new ClusterInstaller(cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000002"), Settings = settings });
-        EtcdRun? run = await installer.InstallAsync(
-            cluster.Request(), _ => Task.FromResult(true), checkHosts: false, _errors.Add, TestContext.Current.CancellationToken);
+        ClusterContext context = cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000002"), Settings = settings };
+        context.BeginChanges();
+        EtcdRun? run = await InstallPhase.RunAsync(
+            context.With(context.Events with { Failed = error => _errors.Add((EtcdHaException)error) }), cluster.Request(), new(), TestContext.Current.CancellationToken);
         Assert.Empty(cluster.Failures);
         return run!;
     }

@@ -35,7 +35,7 @@ public sealed class PlanRunnerClusterTests
 
         // Its old manifest is put back, so that it was restarted twice.
         Assert.Equal(["infra1", "infra1"], _placed);
-        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
         Assert.All(run.Steps.Where(r => r.Step.Member?.Name is "infra0" or "infra2" && r.Step.HostName is not null), r => Assert.Equal(EtcdPlanStepOutcome.Skipped, r.Outcome));
@@ -50,7 +50,7 @@ public sealed class PlanRunnerClusterTests
 
         EtcdRun run = await cluster.RunAsync(await ChangedAsync(cluster));
 
-        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
         Assert.Equal(("infra1", "EtcdNotBack"), (member.Name, Assert.IsType<EtcdTimeoutException>(error).ErrorId));
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
@@ -65,7 +65,7 @@ public sealed class PlanRunnerClusterTests
         EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (question, m) => question == 0 || m.Name != "infra2" });
 
         Assert.Equal(["infra2"], _placed);
-        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
     }
 

@@ -1,7 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Transport.Ssh;
@@ -13,7 +11,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 public sealed class PlanRunnerTests
 {
     [Fact]
-    public async Task A_new_host_is_not_looked_at_twice_without_a_change_between()
+    public async Task A_locked_host_is_not_observed_twice_without_a_change_between()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
@@ -23,7 +21,9 @@ public sealed class PlanRunnerTests
         IEnumerable<string> kinds = cluster.Host.Traffic.Skip(1).Select(t => new FakeCommand(t.Command, t.Input).Script!).Select(script
             => script.Contains("printf 'user|", StringComparison.Ordinal) ? "look "
             : script.Contains("printf 'step|", StringComparison.Ordinal) ? "change " : "");
-        Assert.Equal("look change change look change look change ", string.Concat(kinds));
+
+        // The runner observes once for the confirmation and once under the locks. The last observation verifies the files.
+        Assert.Equal("look look change change look change look change look ", string.Concat(kinds));
     }
 
     [Fact]
@@ -42,19 +42,16 @@ public sealed class PlanRunnerTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
-        var journal = new RecordingJournal();
 
-        EtcdRun run = await cluster.RunAsync(plan, journal);
+        EtcdRun run = await cluster.RunAsync(plan);
 
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
         Assert.Equal(plan.Steps.Select(s => s.Number), run.Steps.Select(r => r.Step.Number));
         Assert.All(run.Steps, r => Assert.Equal((EtcdPlanStepOutcome.Done, ""), (r.Outcome, r.Error)));
         Assert.All(run.Steps.Where(r => r.Step.Action == "Place file"), r => Assert.NotNull(r.Sha256));
         Assert.NotNull(run.Topology.InitialClusterToken);
-        Assert.Equal("begin Running", journal.Told[0]);
-        Assert.Equal("end Completed", journal.Told[^1]);
-        Assert.Equal(plan.Steps.Count, journal.Told.Count(t => t.StartsWith("starting", StringComparison.Ordinal)));
-        Assert.Equal(plan.Steps.Count, journal.Told.Count(t => t.StartsWith("ended", StringComparison.Ordinal)));
+        EtcdRunJournal journal = Assert.Single(WorkstationJournal.Read(cluster.StagingPath));
+        Assert.Equal((EtcdRunState.Completed, 4), (journal.State, journal.Steps.Count(phase => phase.Succeeded)));
         cluster.Topology = run.Topology;
         Assert.Empty((await cluster.PlanAsync()).Steps);
     }
@@ -82,7 +79,7 @@ public sealed class PlanRunnerTests
 
         EtcdRun again = await cluster.RunAsync(plan);
 
-        Assert.Equal(EtcdRunOutcome.Completed, again.Outcome);
+        Assert.Equal(EtcdRunOutcome.Unchanged, again.Outcome);
         Assert.All(again.Steps, r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));
         Assert.Equal(before, cluster.Host.Snapshot());
     }
@@ -174,13 +171,16 @@ public sealed class PlanRunnerTests
         foreach (int number in Tier.Sample(plan.Steps.Select(s => s.Number), 5))
         {
             bool reached = false;
-            Exception? Cut(EtcdPlanStep step)
+            void Cut(string line)
             {
-                reached |= step.Number == number;
-                return step.Number == number ? new EtcdClusterException(EtcdError.EtcdMemberListFailed, "workstation", "switched off") : null;
+                if (line.StartsWith($"Step {number} {(after ? "has ended (Done)" : "is starting")}", StringComparison.Ordinal))
+                {
+                    reached = true;
+                    throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, "workstation", "switched off");
+                }
             }
 
-            await cluster.TryRunAsync(plan, new RecordingJournal { Before = after ? _ => null : Cut, After = after ? Cut : _ => null });
+            Assert.True(await Record.ExceptionAsync(() => cluster.RunAsync(plan, Cut)) is null or EtcdClusterException);
             cluster.Failures.Clear();
 
             // What was placed together with an earlier step is done when its turn comes.
@@ -189,7 +189,7 @@ public sealed class PlanRunnerTests
         }
 
         EtcdRun last = await cluster.RunAsync(plan);
-        Assert.Equal(EtcdRunOutcome.Completed, last.Outcome);
+        Assert.Contains(last.Outcome, (EtcdRunOutcome[])[EtcdRunOutcome.Completed, EtcdRunOutcome.Unchanged]);
         cluster.Topology = last.Topology;
         Assert.Empty((await cluster.PlanAsync()).Steps);
         Assert.InRange(plan.Steps.Count, 20, 40);
@@ -210,7 +210,7 @@ public sealed class PlanRunnerTests
 
         EtcdRun run = await cluster.RunAsync(plan);
 
-        Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
+        Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         Assert.StartsWith("infra0: ", run.Reason, StringComparison.Ordinal);
         Assert.Equal("HostDiskFull", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
         Assert.All(run.Steps.Where(r => r.Step.Phase is EtcdPlanPhase.Workstation or EtcdPlanPhase.Kubelet), r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
@@ -233,47 +233,31 @@ public sealed class PlanRunnerTests
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
         using var stop = new CancellationTokenSource();
-        var journal = new RecordingJournal
+        void Stop(string line)
         {
-            Before = step =>
+            if (line.EndsWith("server.key", StringComparison.Ordinal))
             {
-                if (step.Phase == EtcdPlanPhase.Files)
-                {
-                    stop.Cancel();
-                }
+                stop.Cancel();
+            }
+        }
 
-                return null;
-            },
-        };
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cluster.RunAsync(plan, Stop, cancellationToken: stop.Token));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cluster.RunAsync(plan, journal, cancellationToken: stop.Token));
-
-        Assert.Equal(EtcdRunOutcome.Stopped, journal.Ended!.Outcome);
-        Assert.Equal(plan.Steps.Count, journal.Ended.Steps.Count);
+        Assert.Equal(EtcdRunState.Stopped, WorkstationJournal.Read(cluster.StagingPath)[0].State);
         Assert.Equal(EtcdRunOutcome.Completed, (await cluster.RunAsync(plan)).Outcome);
     }
 
     [Fact]
-    public async Task A_journal_that_refuses_the_run_leaves_everything_as_it_is()
+    public async Task A_host_that_another_run_has_locked_leaves_everything_as_it_is()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
-        int before = cluster.Host.Traffic.Count;
+        await cluster.Host.Session.AcquireLockAsync(TestContext.Current.CancellationToken);
+        string before = cluster.Host.Snapshot();
 
-        await Assert.ThrowsAsync<EtcdClusterException>(() => cluster.RunAsync(plan, new RefusingJournal()));
+        await Assert.ThrowsAsync<EtcdLockException>(() => cluster.RunAsync(plan));
 
-        Assert.Equal(before, cluster.Host.Traffic.Count);
+        Assert.Equal(before, cluster.Host.Snapshot());
         Assert.False(Directory.Exists(cluster.StagingPath));
-    }
-
-    private sealed class RefusingJournal : IRunJournal
-    {
-        public Task BeginAsync(EtcdRun run, ClusterHosts hosts, CancellationToken cancellationToken) => throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, "locked", "by another run");
-
-        public void StepStarting(EtcdPlanStep planStep) => throw new NotSupportedException();
-
-        public void StepEnded(EtcdPlanStepResult result) => throw new NotSupportedException();
-
-        public void End(EtcdRun run) => throw new NotSupportedException();
     }
 }

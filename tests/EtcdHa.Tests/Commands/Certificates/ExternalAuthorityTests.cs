@@ -44,7 +44,7 @@ public sealed class ExternalAuthorityTests : CommandTest
         // No host is reached, but everything that would go there is read before one is asked about.
         int before = Session.Host.Lines.Count;
         Run("$null = $topology | New-EtcdKubeadmConfig -StagingPath ./mine; $sets | Copy-EtcdMemberFiles -WhatIf");
-        Assert.Equal(3, Session.Host.Lines.Count - before);
+        Assert.Contains("infra0, infra1, infra2: ", Assert.Single(Session.Host.Lines.Skip(before)), StringComparison.Ordinal);
     }
 
     [Fact]

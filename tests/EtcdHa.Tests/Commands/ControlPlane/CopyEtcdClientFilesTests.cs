@@ -9,14 +9,12 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     private const string Hosts = "-SshTarget ubuntu@192.0.2.10, '192.0.2.11:2222', ubuntu@192.0.2.10";
 
     [Fact]
-    public void Each_host_is_asked_about_once_and_nothing_is_connected_to()
+    public void Each_host_is_in_the_plan_once_and_nothing_is_connected_to()
     {
         Run(Stage);
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | Copy-EtcdClientFiles {Hosts} -Member infra[12] -WhatIf").Output);
-        Assert.Equal(2, Session.Host.Lines.Count);
-        Assert.Contains("\"ubuntu@192.0.2.10\"", Session.Host.Lines[0], StringComparison.Ordinal);
-        Assert.Contains("@192.0.2.11:2222\"", Session.Host.Lines[1], StringComparison.Ordinal);
+        Assert.Matches(@"\n +ubuntu@192\.0\.2\.10, \S*@192\.0\.2\.11:2222: ", Assert.Single(Session.Host.Lines));
         Assert.All(Session.Host.Lines, line => Assert.Contains("the API server's client certificate of infra1", line, StringComparison.Ordinal));
         Assert.Equal(before, Folder.Tree());
     }

@@ -22,7 +22,6 @@ public sealed class WhatIfTests : CommandTest
         { "@() | Export-EtcdStatus -Format Json -Path ./status.json", "status.json", "Write the status" },
         { "$topology | New-EtcdStaticPodManifest", "infra1", "Write etcd.yaml" },
         { "$plan | Export-EtcdPlan ./plan.json", "plan.json", "Write the plan" },
-        { "$plan | Invoke-EtcdPlan", "+ Write file: etcd.yaml: absent", "1 to create" },
         { "$topology | New-EtcdExternalConfig ./kubeadm-config.yaml", "kubeadm-config.yaml", "Write etcd.external" },
         { "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key", "etcd-staging", "Import the certificate authority" },
         { "Protect-EtcdSnapshot ./other/pki/etcd/ca.crt -CertificatePath ./other/pki/etcd/ca.crt", "ca.crt.cms", "Encrypt the snapshot" },
@@ -63,7 +62,7 @@ public sealed class WhatIfTests : CommandTest
     [MemberData(nameof(RemoteSteps))]
     public void A_remote_step_names_member_host_and_effect_and_connects_to_nothing(string step, string effect)
     {
-        Run(Unreachable);
+        Run(Unreachable + "$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | {step} -WhatIf").Output);
         Assert.All(new[] { 0, 1, 2 }, i =>
@@ -78,7 +77,7 @@ public sealed class WhatIfTests : CommandTest
     [Fact]
     public void Everything_that_writes_can_be_asked_what_it_would_do_and_is_asked_here_or_in_the_lab()
     {
-        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdSnapshot", "Import-EtcdCluster", "Install-EtcdCluster", "Move-EtcdLeader", "Move-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Rename-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Undo-EtcdUpdate", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
+        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdSnapshot", "Import-EtcdCluster", "Install-EtcdCluster", "Invoke-EtcdPlan", "Move-EtcdLeader", "Move-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Rename-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Undo-EtcdUpdate", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
         IEnumerable<string> steps = LocalSteps.Select(row => row.Data.Item1).Concat(RemoteSteps.Select(row => row.Data.Item1));
         string[] asking = All<string>("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name");
         Assert.Equal(
@@ -112,7 +111,7 @@ public sealed class WhatIfTests : CommandTest
         ErrorRecord error = Assert.Single(result.Errors);
         Assert.Equal("SshIdentityFileMissing,EtcdHa.Commands.InstallEtcdKubeletServiceCommand", error.FullyQualifiedErrorId);
         Assert.StartsWith("infra0", error.ErrorDetails.Message, StringComparison.Ordinal);
-        Assert.Equal(2, Session.Host.Lines.Count);
+        Assert.Contains("infra1, infra2: ", Assert.Single(Session.Host.Lines), StringComparison.Ordinal);
     }
 
     private EtcdPlan Plan(EtcdTopology topology) => new()

@@ -70,8 +70,22 @@ public sealed class PlanCommandTests : CommandTest
         ScriptResult result = Session.Invoke(script);
 
         Assert.Empty(result.Output);
-        Assert.Equal(["infra0", "infra1", "infra2"], result.Errors.Select(e => e.ErrorDetails.Message.Split(':')[0]).Order());
+        Assert.Equal(["infra0", "infra1", "infra2"], FailedMembers(result));
         Assert.Empty(Folder.Tree());
+    }
+
+    [Theory]
+    [InlineData("Install-EtcdCluster -Force")]
+    [InlineData("Install-EtcdCluster -Member nobody")]
+    [InlineData("Install-EtcdKubeletService")]
+    public void With_ErrorAction_Stop_a_failure_ends_the_script(string command)
+    {
+        Run(Unreachable);
+
+        ScriptResult result = Session.Invoke($"$continued = $false; $topology | {command} -ErrorAction Stop; $continued = $true");
+
+        Assert.IsAssignableFrom<EtcdHaException>(result.Terminating?.ErrorRecord.Exception);
+        Assert.False(One<bool>("$continued"));
     }
 
     [Fact]
@@ -89,23 +103,20 @@ public sealed class PlanCommandTests : CommandTest
             Steps = [Plan().Steps[1] with { Number = 1, Member = topology.Members[1], HostName = "h" }],
         });
 
-        ScriptResult result = Session.Invoke("$plan | Invoke-EtcdPlan -PassThru");
+        ScriptResult result = Session.Invoke("$plan | Invoke-EtcdPlan");
 
-        Assert.Equal(3, result.Errors.Count);
-        EtcdRun run = Assert.Single(result.As<EtcdRun>());
-        Assert.Equal((EtcdRunOutcome.Failed, EtcdPlanStepOutcome.Skipped), (run.Outcome, Assert.Single(run.Steps).Outcome));
-        Assert.StartsWith("nothing was touched: infra0: ", run.Reason, StringComparison.Ordinal);
+        Assert.Equal(["infra0", "infra1", "infra2"], FailedMembers(result));
+        Assert.Equal(EtcdRunOutcome.Refused, Assert.IsAssignableFrom<EtcdHaException>(Assert.Single(result.Errors).Exception).Operation!.Outcome);
         Assert.Equal(before, Folder.Tree());
     }
 
     [Fact]
-    public void WhatIf_shows_the_plan_as_it_is_and_connects_to_nothing()
+    public void A_plan_is_shown_as_it_is_without_a_connection()
     {
         Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
 
-        Assert.Empty(Run("$plan | Invoke-EtcdPlan -WhatIf").Output);
+        string shown = One<string>("$plan | Out-String -Width 200");
 
-        string shown = string.Join('\n', Session.Host.Lines);
         Assert.Contains("infra1 (ubuntu@192.0.2.7), etcd runs\n  ~ /etc/kubernetes/manifests/etcd.yaml (root:root 0600): content differs", shown.ReplaceLineEndings("\n"), StringComparison.Ordinal);
         Assert.Contains(Plan().Summary, shown, StringComparison.Ordinal);
         Assert.Empty(Folder.Tree());
@@ -163,4 +174,8 @@ public sealed class PlanCommandTests : CommandTest
             },
         ],
     };
+
+    // A failed operation is one error with a line for each host.
+    private static IEnumerable<string> FailedMembers(ScriptResult result) => result.Errors.SelectMany(e => e.ErrorDetails.Message.Split('\n'))
+        .Where(line => line.StartsWith("infra", StringComparison.Ordinal)).Select(line => line.Split(':')[0]).Order();
 }

@@ -77,7 +77,7 @@ public sealed class ExportEtcdReportTests : CommandTest
     {
         var topology = One<EtcdTopology>("$topology");
         var plan = new EtcdPlan { Topology = topology, StagingPath = Folder["etcd-staging"], CreatedAt = DateTimeOffset.UtcNow, Hosts = [], Steps = [Step(1), Step(2)], KeepsQuorum = true };
-        Session.Runspace.SessionStateProxy.SetVariable("run", new EtcdRun
+        var run = new EtcdRun
         {
             RunId = "0123456789abcdef0123456789abcdef",
             Topology = topology,
@@ -86,6 +86,19 @@ public sealed class ExportEtcdReportTests : CommandTest
             StartedAt = DateTimeOffset.UtcNow,
             Outcome = EtcdRunOutcome.Partial,
             Steps = [.. plan.Steps.Select(s => new EtcdPlanStepResult { RunId = "", Topology = topology, StagingPath = Folder["etcd-staging"], Step = s, Outcome = s.Number == 1 ? EtcdPlanStepOutcome.Done : EtcdPlanStepOutcome.Failed, Error = "" })],
+        };
+        Session.Runspace.SessionStateProxy.SetVariable("run", new EtcdOperation
+        {
+            RunId = run.RunId,
+            Command = "Invoke-EtcdPlan",
+            Topology = topology,
+            StagingPath = run.StagingPath,
+            Outcome = run.Outcome,
+            Phases = [],
+            Details = [run],
+            Errors = [],
+            StartedAt = run.StartedAt,
+            Duration = default,
         });
 
         Session.Invoke("$run | Export-EtcdReport -Path ./report.json");

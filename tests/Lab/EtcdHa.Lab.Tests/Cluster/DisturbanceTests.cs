@@ -27,6 +27,20 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         "$same | Uninstall-EtcdMember -Member infra0 -Confirm:$false -TimeoutSec 2");
 
     [LabFact]
+    public void With_the_kubelet_of_one_member_stopped_an_install_is_refused_before_its_first_change()
+    {
+        Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("max-snapshots", "3")] });
+        string[] before = [.. Hosts.Select(Etcd)];
+        using (Hosts[2].Plant("systemctl stop kubelet", "systemctl start kubelet"))
+        {
+            Assert.Equal(["HostNotFit"], Run("$changed | Install-EtcdCluster -Force -StagingPath $staging", Patience).ErrorIds);
+        }
+
+        Assert.Equal(before, Hosts.Select(Etcd));
+        RequireHealthy();
+    }
+
+    [LabFact]
     public async Task Of_two_workstations_that_restart_members_at_once_one_waits_or_is_refused()
     {
         string other = Path.Combine(Cluster.Folder, Path.GetRandomFileName());

@@ -21,6 +21,8 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
         EtcdClientFiles second = Assert.Single(Run<EtcdClientFiles>(copy));
 
         Assert.Equal((EtcdChange.Created, EtcdChange.Unchanged), (first.Status, second.Status));
+        EtcdRunJournal journal = Run<EtcdRunJournal>("$topology | Get-EtcdRun -Member infra2 -StagingPath $staging").First(r => r.Member is not null);
+        Assert.Equal(("Copy-EtcdClientFiles", EtcdRunState.Completed), (journal.Command, journal.State));
         Assert.Equal(
             $"{Directory}/apiserver-etcd-client.crt 644 root:root\n{Directory}/apiserver-etcd-client.key 600 root:root\n{Directory}/etcd/ca.crt 644 root:root",
             Hosts[2].Root($"find {Directory} -type f -printf '%p %m %u:%g\\n' | sort"));

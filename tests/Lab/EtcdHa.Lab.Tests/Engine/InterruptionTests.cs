@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
@@ -11,12 +12,52 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposable
 {
-    // The number of verbose lines after the start of a phase.
-    private static readonly int[] Moments = [0, 1, 5];
-
     private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts(4) : [];
     private readonly List<string> _keys = [];
     private OperatorFolder _folder = null!;
+
+    // The number of verbose lines after the start of a phase.
+    private int[] _moments = [0, 1, 5];
+
+    [LabFact]
+    [Soak]
+    public void Faults22_23_An_interrupted_install_resumes_and_leaves_no_file_half_written()
+    {
+        _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
+        _moments = [0, 1, 2, 3, 5, 8, 13, 21, 34];
+
+        Interrupt("Install-EtcdCluster", RequireCompleteCertificates);
+
+        Write();
+        RequireEndState();
+        Assert.All(_hosts.Take(3), host => Assert.Empty(host.Root("find /etc /home -name '.etcdha.*'; cat /run/etcdha/lock 2>/dev/null || true")));
+        Assert.All(_hosts.Take(3), host => Assert.DoesNotContain("PRIVATE KEY", host.Root("cat /var/lib/etcdha/runs/*"), StringComparison.Ordinal));
+        Assert.DoesNotContain("PRIVATE KEY", File.ReadAllText(Path.Combine(_folder.Staging, "journal.jsonl")), StringComparison.Ordinal);
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task An_interrupted_change_of_a_flag_resumes()
+    {
+        Build();
+        File.AppendAllText(_folder.TopologyFile, "extraArgs:\n  max-snapshots: \"4\"\n");
+
+        await InterruptAsync("Install-EtcdCluster -SkipHostCheck", [0, 1, 2], minHealthy: 2);
+
+        Assert.All(_hosts.Take(3), host => Assert.Contains("--max-snapshots=4", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+    }
+
+    [LabFact]
+    [Soak]
+    public async Task An_interrupted_stop_start_and_backup_schedule_resume()
+    {
+        Build();
+
+        Interrupt("Stop-EtcdMember -Member infra2", Write);
+        await InterruptAsync("Start-EtcdMember -Member infra2", [0, 1], minHealthy: 2);
+        await InterruptAsync("Register-EtcdBackupSchedule", [0, 1, 2], minHealthy: 3);
+        await InterruptAsync("Unregister-EtcdBackupSchedule", [0, 1, 2], minHealthy: 3);
+    }
 
     [LabFact]
     [Soak]
@@ -91,6 +132,51 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     [LabFact]
     [Soak]
+    public async Task An_interrupted_move_to_another_address_resumes()
+    {
+        const string Address = "10.0.0.57";
+        Build();
+        string known = Path.GetDirectoryName(_folder.Path) + "/known_hosts";
+        File.WriteAllText(known, File.ReadAllText(LabEnvironment.KnownHosts).Replace(_hosts[2].Address + ",", $"{_hosts[2].Address},{Address},", StringComparison.Ordinal));
+        File.WriteAllText(_folder.TopologyFile, File.ReadAllText(_folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+        using IDisposable second = _hosts[2].Plant($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
+
+        await InterruptAsync($"Move-EtcdMember -Member infra2 -Address {Address}", [0, 1], minHealthy: 2);
+
+        Assert.Contains($"https://{Address}:2380", _hosts[0].Ctl("ctl member list"), StringComparison.Ordinal);
+    }
+
+    [LabFact]
+    [Soak]
+    public void An_interrupted_update_of_an_API_server_resumes()
+    {
+        Build();
+        _folder.Succeed($"T | Copy-EtcdClientFiles -Member infra2 -SshTarget ubuntu@{_hosts[2].Address}");
+        using IDisposable running = ApiServer.Run(_hosts[2], $"https://{_hosts[0].Address}:2379");
+
+        Interrupt("Update-EtcdExternalConfig", () => { });
+
+        Assert.All(_folder.Succeed("T | Test-EtcdExternalConfig").As<EtcdExternalEndpoint>(), row => Assert.Equal(EtcdExternalState.Ok, row.State));
+    }
+
+    [LabFact]
+    [Soak]
+    public void The_interrupted_single_steps_of_the_guide_resume()
+    {
+        _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
+        _folder.Succeed("T | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet");
+
+        Interrupt("Install-EtcdKubeletService", () => { });
+        Interrupt("Copy-EtcdMemberFiles", RequireCompleteCertificates);
+        Interrupt("Install-EtcdStaticPod", () => { });
+
+        Write();
+        _folder.Succeed("T | Test-EtcdClusterHealth -Wait");
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
     public async Task An_interrupted_restart_and_defragmentation_resume()
     {
         Build();
@@ -135,6 +221,17 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     private void Build(string imageTag = "$lab.ImageTag")
         => _folder = OperatorFolder.Build(Path.Combine(clusters.Reset(), "operator"), imageTag: imageTag, kubernetesVersion: "v1.31.14");
+
+    // A certificate or key is either absent, or has the bytes of the staging folder's.
+    private void RequireCompleteCertificates()
+    {
+        const string Hashes = "cd /etc/kubernetes 2>/dev/null && find pki -name '.*' -prune -o -type f -exec sha256sum {} + 2>/dev/null || true";
+        foreach (string line in _hosts[0].Root(Hashes).Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            string staged = Path.Combine(_folder.Staging, line.EndsWith("/ca.key", StringComparison.Ordinal) ? "" : "infra0", line[66..]);
+            Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(staged))), line[..64]);
+        }
+    }
 
     private int Voters() => _folder.Succeed("T | Get-EtcdQuorum").As<EtcdQuorum>().Single().Voters;
 
@@ -193,7 +290,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         {
             (phase, moment) = PhaseStart().Match(line) is { Success: true } start ? (start.Groups["id"].Value, 0) : (phase, moment + 1);
             bool isResult = line.EndsWith(": Completed", StringComparison.Ordinal);
-            if (phase is not null && !isResult && Moments.Contains(moment) && visited.Add((phase, moment)))
+            if (phase is not null && !isResult && _moments.Contains(moment) && visited.Add((phase, moment)))
             {
                 string signal = visited.Count % 2 == 0 ? "KILL" : "INT";
                 process.Signal(signal);

@@ -103,8 +103,8 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             $plan = $topology | Get-EtcdPlan -StagingPath $staging @with
             $plan; $plan.Step
             $plan | Export-EtcdPlan "$work/plan.json" -PassThru @say
-            $run = Import-EtcdPlan "$work/plan.json" @say | Invoke-EtcdPlan -PassThru -Confirm:$false -TimeoutSec 120 -HealthTimeoutSec 240 @with
-            $run; $run.Step
+            $run = Import-EtcdPlan "$work/plan.json" @say | Invoke-EtcdPlan -Confirm:$false -TimeoutSec 120 -HealthTimeoutSec 240 @with
+            $run; $run.Details.Steps
             $run | Export-EtcdReport -Path "$work/report" -Format Both -StagingPath $staging -NoSchema -PassThru @with
             $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Force @with
             $byPassword | Get-EtcdRun -StagingPath $staging -Credential $login -SudoPassword $sudo @say

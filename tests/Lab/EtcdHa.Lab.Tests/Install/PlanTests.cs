@@ -28,7 +28,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
         Assert.All(plan.Hosts, h => Assert.False(h.IsEtcdRunning));
 
-        EtcdRun run = One<EtcdRun>("Import-EtcdPlan $file | Invoke-EtcdPlan -PassThru");
+        EtcdRun run = One<EtcdRun>("Import-EtcdPlan $file | Invoke-EtcdPlan");
         Assert.Equal((EtcdRunOutcome.Completed, plan.Steps.Count), (run.Outcome, run.Steps.Count));
         Assert.All(run.Steps, r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
         RequireHealthy();
@@ -43,7 +43,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.Empty(One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Steps);
         Assert.Empty(_session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         Assert.True(One<bool>("$topology | Compare-EtcdCluster -StagingPath $staging -Quiet"));
-        Assert.All(_session.Run("Import-EtcdPlan $file | Invoke-EtcdPlan").RequireNoErrors().As<EtcdPlanStepResult>(), r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));
+        Assert.All(_session.Run("Import-EtcdPlan $file | Invoke-EtcdPlan").RequireNoErrors().As<EtcdRun>().Single().Steps, r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));
         Assert.Equal(there, Fingerprints(hosts));
         Assert.Equal(processes, hosts.Select(h => h.Processes()));
     }
@@ -71,7 +71,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         var down = new ConcurrentBag<int>();
         using var stop = new CancellationTokenSource();
         Task watching = Task.Run(() => Watch(changed, staging, down, stop.Token), TestContext.Current.CancellationToken);
-        EtcdRun run = One<EtcdRun>("$plan | Invoke-EtcdPlan -PassThru", TimeSpan.FromMinutes(5));
+        EtcdRun run = One<EtcdRun>("$plan | Invoke-EtcdPlan", TimeSpan.FromMinutes(5));
         stop.Cancel();
         watching.GetAwaiter().GetResult();
 
@@ -98,10 +98,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.StartsWith("EtcdPlanDrifted,", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("infra1 (ubuntu@10.0.0.7): /etc/kubernetes/manifests/etcd.yaml was not there, is root:root", result.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.Equal(before, Fingerprints(hosts));
-
-        // The journal of the run that was refused is all there is on the workstation.
-        string staging = _session.Get<string>("staging")[0];
-        Assert.Equal(["journal.jsonl"], Directory.EnumerateFileSystemEntries(staging, "*", SearchOption.AllDirectories).Select(Path.GetFileName));
+        Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
     }
 
     // Fault 2: a host that goes down midway.
@@ -115,16 +112,15 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
 
         ScriptResult cut = _session.Run(
             """
-            $rows = $plan | Invoke-EtcdPlan | ForEach-Object {
-                if ($_.Step.RestartsUnit -and "$($_.Step.Member)" -eq 'infra2') { $null = & $lab cut infra2 2>&1 }
-                $_
+            $plan | Invoke-EtcdPlan -Verbose 4>&1 | ForEach-Object {
+                if ($_ -is [EtcdHa.EtcdOperation]) { $_ }
+                elseif ("$_" -like '*is starting: infra2: Restarted kubelet.service') { $null = & $lab cut infra2 2>&1 }
             }
-            $rows
             """,
             TimeSpan.FromMinutes(6));
         try
         {
-            EtcdPlanStepResult[] rows = [.. cut.As<EtcdPlanStepResult>()];
+            EtcdPlanStepResult[] rows = [.. cut.As<EtcdRun>().Single().Steps];
             Assert.NotEmpty(cut.Errors);
             Assert.All(cut.Errors, e => Assert.Contains("infra2", e.ToString(), StringComparison.Ordinal));
             Assert.All(rows.Where(r => r.Step.Member?.Name != "infra2"), r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
@@ -136,7 +132,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
             LabEnvironment.Lab("on", "infra2");
         }
 
-        EtcdRun again = One<EtcdRun>("$plan | Invoke-EtcdPlan -PassThru", TimeSpan.FromMinutes(4));
+        EtcdRun again = One<EtcdRun>("$plan | Invoke-EtcdPlan", TimeSpan.FromMinutes(4));
 
         Assert.Equal(EtcdRunOutcome.Completed, again.Outcome);
         Assert.All(again.Steps.Where(r => r.Step.Member?.Name != "infra2"), r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));

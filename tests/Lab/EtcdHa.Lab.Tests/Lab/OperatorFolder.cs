@@ -26,12 +26,23 @@ internal sealed class OperatorFolder : IDisposable
     private string Prologue => $"$ConfirmPreference = 'None'; Set-Location '{Path}'; function global:T {{ Import-EtcdTopology ./etcd.yaml }}";
 
     /// <summary>Builds a cluster with Install-EtcdCluster.</summary>
+    /// <inheritdoc cref="Create" path="/param"/>
+    public static OperatorFolder Build(
+        string path, string? members = null, string imageTag = "$lab.ImageTag", string kubernetesVersion = "$lab.KubernetesVersion",
+        string keyAlgorithm = "ECDSA-P256")
+    {
+        OperatorFolder folder = Create(path, members, imageTag, kubernetesVersion, keyAlgorithm);
+        folder.Succeed("T | Install-EtcdCluster -SkipHostCheck");
+        return folder;
+    }
+
+    /// <summary>Writes the topology of a cluster that is not installed yet.</summary>
     /// <param name="path">A folder that does not exist yet.</param>
     /// <param name="members">Such as <c>b0=10.0.0.7</c>; by default the lab's first three hosts.</param>
     /// <param name="imageTag">By default the lab's newest etcd 3.5.</param>
     /// <param name="kubernetesVersion">By default the lab's.</param>
     /// <param name="keyAlgorithm">The default is the fastest, and needs Kubernetes 1.31.</param>
-    public static OperatorFolder Build(
+    public static OperatorFolder Create(
         string path, string? members = null, string imageTag = "$lab.ImageTag", string kubernetesVersion = "$lab.KubernetesVersion",
         string keyAlgorithm = "ECDSA-P256")
     {
@@ -42,7 +53,6 @@ internal sealed class OperatorFolder : IDisposable
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
             New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -KeyAlgorithm {keyAlgorithm} -SshUser ubuntu `
                 -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}' | Export-EtcdTopology ./etcd.yaml
-            T | Install-EtcdCluster -SkipHostCheck
             """);
         return folder;
     }

@@ -100,7 +100,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
     {
         const string key = "/etc/kubernetes/pki/etcd/server.key";
         Hosts[1].Root($"chmod 644 {key}");
-        string script = "$run = $topology | Get-EtcdPlan -StagingPath $staging | Invoke-EtcdPlan -PassThru -Confirm:$false";
+        string script = "$run = $topology | Get-EtcdPlan -StagingPath $staging | Invoke-EtcdPlan -Confirm:$false";
         Run(script, TimeSpan.FromMinutes(5)).RequireNoErrors();
 
         using JsonDocument json = Report("run", "$run", out string text, out _);

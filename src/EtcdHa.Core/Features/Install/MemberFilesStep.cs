@@ -1,0 +1,45 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Copy-EtcdMemberFiles.</summary>
+internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
+    : StepProcedure(context, members, "copy-files", "Copy the certificates and kubeadm configurations")
+{
+    /// <summary>True replaces another CA's certificate on a host.</summary>
+    public bool ReplacesCa { get; init; }
+
+    protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless etcd uses it" : null;
+
+    protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
+
+    // A running etcd uses the files at its next handshake, so expired or foreign certificates would cut off all members at once.
+    protected override void Check(EtcdMember member)
+    {
+        StagedMember.Read(Context.StagingPath, member, Topology.HoldsCaKey(member));
+        Context.Staging.Certificates(Topology, member, Context.Clock.GetUtcNow()).Find([]);
+    }
+
+    protected override IEnumerable<Phase> PhasesBefore(IReadOnlyList<EtcdMember> ready) =>
+    [
+        new Phase("choose-ca-key-host", "Choose the host that gets the CA's private key")
+        {
+            Pending = Change.OnWorkstation($"record caKeyHost: {Topology.Members[0]} in the topology, if the cluster is new"),
+            Apply = async token => Topology =
+                await CaKeyPlacement.ChooseAndRecordAsync(Topology, Context.StagingPath, Context.Hosts, Context.Events.Warning, token),
+        }.When(CaKeyPlacement.MayChoose(Topology) && ready.Contains(Topology.Members[0])),
+    ];
+
+    protected override async Task<object> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+    {
+        // The keys are read again here, so that they are not kept in memory while other hosts are worked on.
+        (IReadOnlyList<StagedFile> pki, string config) =
+            StagedMember.Read(target.StagingPath, target.Member, Topology.HoldsCaKey(target.Member));
+        return await MemberFilesCopier.CopyAsync(
+            session, target, MemberSteps.MemberFiles(Topology, pki, config), ReplacesCa, tools, cancellationToken);
+    }
+}

@@ -1,0 +1,42 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Install-EtcdStaticPod.</summary>
+internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
+    : StepProcedure(context, members, "start-members", "Create the static pod manifests")
+{
+    public EtcdManifestGenerator Generator { get; init; }
+
+    public EtcdStaleData StaleData { get; init; }
+
+    /// <summary>True places the manifest without checking the member's files first.</summary>
+    public bool SkipsFileCheck { get; init; }
+
+    protected override string Disruption => "replace the manifest and restart etcd";
+
+    protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) =>
+    [
+        .. Change.On(StaleData == EtcdStaleData.MoveAside ? [member] : [], $"move aside stale data in {Topology.DataDirectory}"),
+        .. InstallPhase.ManifestChanges(Topology, [member], "start etcd, if it is not running"),
+    ];
+
+    protected override async Task<object> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+    {
+        ExpectedFiles? expected = SkipsFileCheck ? null : StagedMember.Expect(target.StagingPath, target.Member, includesCaKey: false);
+        EtcdStaticPod pod = await StaticPodInstaller.InstallAsync(
+            session, target with { Settings = new() { StaleData = StaleData } }, expected, Generator, tools, cancellationToken);
+        if (pod.Status == EtcdChange.Unchanged)
+        {
+            // An earlier step of the pipeline may have repaired the file that made etcd crash.
+            await CrashBackOff.TryClearAsync(session, Topology, target.Member, tools.Log, cancellationToken);
+        }
+
+        return pod;
+    }
+}
