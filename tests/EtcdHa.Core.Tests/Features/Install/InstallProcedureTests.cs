@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 
 /// <summary>Plans really run on a host, the staging folder included.</summary>
 [Integration]
-public sealed class PlanRunnerTests
+public sealed class InstallProcedureTests
 {
     [Fact]
     public async Task A_locked_host_is_not_observed_twice_without_a_change_between()

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 
 /// <summary>Plans of three hosts: what is done together, what one after the other, and what is not done any more when something fails.</summary>
 [Integration]
-public sealed class PlanRunnerClusterTests
+public sealed class InstallProcedureClusterTests
 {
     private readonly List<string> _placed = [];
 
