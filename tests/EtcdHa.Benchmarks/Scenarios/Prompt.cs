@@ -37,7 +37,14 @@ internal sealed class Prompt : IDisposable
     public async Task<double> RunAsync(string line)
     {
         await _pwsh.StandardInput.WriteLineAsync(line.ReplaceLineEndings(" "));
-        string? answer = await _pwsh.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(10));
+        string? answer;
+        do
+        {
+            // A procedure first prints a line for each phase, such as "[1/5] preflight: Completed".
+            answer = await _pwsh.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(10));
+        }
+        while (answer is ['[', ..]);
+
         return double.TryParse(answer, CultureInfo.InvariantCulture, out double took)
             ? took : throw new InvalidOperationException($"{line}: {answer}");
     }
