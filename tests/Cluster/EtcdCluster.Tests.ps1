@@ -64,7 +64,7 @@ Describe 'Member <_>' -Tag ReadOnly -ForEach $members {
 
 Describe 'A change' -Tag Changing {
     It 'is not needed: a second run has nothing to do' {
-        (Install-EtcdCluster $Topology @staging -Confirm:$false).Outcome | Should -Be 'Unchanged'
+        (Install-EtcdCluster $Topology @staging -Confirm:$false 6>$null).Outcome | Should -Be 'Unchanged'
     }
 
     It 'restarts one member after the other, and the cluster serves on' {

@@ -12,6 +12,9 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     /// <summary>True replaces another CA's certificate on a host.</summary>
     public bool ReplacesCa { get; init; }
 
+    /// <summary>True for -WhatIf. The earlier steps of the guide have then written nothing, so the staging folder is not checked.</summary>
+    public bool IsDryRun { get; init; }
+
     protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless etcd uses it" : null;
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
@@ -19,6 +22,11 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     // A running etcd uses the files at its next handshake, so expired or foreign certificates would cut off all members at once.
     protected override void Check(EtcdMember member)
     {
+        if (IsDryRun)
+        {
+            return;
+        }
+
         StagedMember.Read(Context.StagingPath, member, Topology.HoldsCaKey(member));
         Context.Staging.Certificates(Topology, member, Context.Clock.GetUtcNow()).Find([]);
     }

@@ -30,6 +30,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMemberFiles))]
 public sealed class CopyEtcdMemberFilesCommand : DisruptiveStepCommand
 {
+    private bool _isWhatIf;
+
     /// <summary>Replaces a CA certificate on a host that is another one.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
@@ -39,6 +41,8 @@ public sealed class CopyEtcdMemberFilesCommand : DisruptiveStepCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(Force ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles, members);
 
+    private protected override void Begin() => _isWhatIf = IsWhatIf;
+
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new MemberFilesStep(context, members) { ReplacesCa = Force };
+        => new MemberFilesStep(context, members) { ReplacesCa = Force, IsDryRun = _isWhatIf };
 }

@@ -76,11 +76,10 @@ public sealed class PipelineContractTests : CommandTest
     public void The_result_of_every_step_pipes_into_every_cmdlet_of_the_procedure(string type)
     {
         Session.Runspace.SessionStateProxy.SetVariable("result", Result(type, _topology.Members[1], Folder["elsewhere"]));
-        Run("$topology | New-EtcdKubeadmConfig -StagingPath ./staged | New-EtcdCertificateSet");
         Assert.All(ShouldProcessSteps, step =>
         {
             int before = Session.Host.Lines.Count;
-            Run($"$result | {step} -WhatIf {(step == "Copy-EtcdMemberFiles" ? "-StagingPath ./staged" : "")}");
+            Run($"$result | {step} -WhatIf");
             string line = Assert.Single(Session.Host.Lines.Skip(before));
             Assert.Matches(step == "New-EtcdCertificateAuthority" ? "elsewhere" : "\"infra1 \\(|\n +infra1: ", line);
             Assert.DoesNotMatch("\n +infra[02]", line);

@@ -62,7 +62,7 @@ public sealed class WhatIfTests : CommandTest
     [MemberData(nameof(RemoteSteps))]
     public void A_remote_step_names_member_host_and_effect_and_connects_to_nothing(string step, string effect)
     {
-        Run(Unreachable + "$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
+        Run(Unreachable);
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | {step} -WhatIf").Output);
         Assert.All(new[] { 0, 1, 2 }, i =>
