@@ -187,6 +187,26 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     [LabFact]
     [Soak]
+    public void An_interrupted_recovery_from_a_full_database_resumes()
+    {
+        Build();
+        Write();
+        Write();
+        _hosts[0].Ctl($$"""
+            id=$(ctl endpoint status --write-out=fields | sed -n 's/^"MemberID" : //p')
+            cd /etc/kubernetes/pki/etcd
+            curl -fsS --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \
+                -d '{"action": 1, "alarm": 1, "memberID": "'"$id"'"}' https://{{_hosts[0].Address}}:2379/v3/maintenance/alarm
+            """);
+
+        Interrupt("Clear-EtcdAlarm -Recover -KeepRevision 0", () => { });
+
+        Write();
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
     public void Fault73_An_interrupted_restore_resumes()
     {
         Build();
