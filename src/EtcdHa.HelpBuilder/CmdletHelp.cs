@@ -125,7 +125,9 @@ internal sealed class CmdletHelp
         => property.GetCustomAttribute<PSDefaultValueAttribute>()?.Help ?? property.GetValue(_instance) switch
         {
             null or "" => "None",
-            TimeSpan time => string.Create(CultureInfo.InvariantCulture, $"{time.TotalHours}h"),
+            TimeSpan { Ticks: > 0, Minutes: 0, Seconds: 0 } time => string.Create(CultureInfo.InvariantCulture, $"{time.TotalHours}h"),
+            TimeSpan { Ticks: > 0, Seconds: 0 } time => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes}m"),
+            TimeSpan time => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds}s"),
             SwitchParameter => "False",
             string text => text,
             IEnumerable many => string.Join(", ", many.Cast<object>()) is { Length: > 0 } joined ? joined : "None",

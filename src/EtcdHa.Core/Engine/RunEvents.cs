@@ -24,5 +24,9 @@ internal record RunEvents
     /// <summary>A row for <see cref="EtcdOperation.Details"/>.</summary>
     public Action<object> Detail { get; init; } = _ => { };
 
+    /// <summary>Asks the operator whether a running cluster may be disrupted, for a step whose plan was not confirmed as a whole. The
+    /// argument describes the disruption.</summary>
+    public Func<string, Task<bool>> ConfirmDisruption { get; init; } = _ => Task.FromResult(true);
+
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
 }

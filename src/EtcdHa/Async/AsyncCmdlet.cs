@@ -11,8 +11,6 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     // Neither source has a timer or a wait handle, so there is nothing to dispose, and Ctrl+C may race with the cmdlet's end.
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _work = new();
-    private bool _yesToAll;
-    private bool _noToAll;
 
     /// <summary>Runs <c>BeginProcessingAsync</c>.</summary>
     protected override void BeginProcessing() => Run(BeginProcessingAsync);
@@ -58,9 +56,6 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// only.</summary>
     private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
-
-    internal bool ShouldContinueUnlessAnsweredForAll(string query, string caption) =>
-        ShouldContinue(query, caption, ref _yesToAll, ref _noToAll);
 
     // PowerShell tells a host without a user by an exception of one of these kinds, or by having no user interface.
     internal SecureString? AskSecret(string question)

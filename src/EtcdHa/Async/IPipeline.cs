@@ -46,9 +46,6 @@ internal interface IPipeline
     /// <summary>Asks for -WhatIf and -Confirm in words of the caller's own, on the pipeline thread.</summary>
     Task<bool> ShouldProcessAsync(string description, string question, string caption);
 
-    /// <summary>Asks the user, with "Yes to all" remembered for the rest of the command. The caller skips it under -Force.</summary>
-    Task<bool> ShouldContinueAsync(string query, string caption);
-
     /// <summary>Asks the user for a secret, on the pipeline thread; what is typed is not shown.</summary>
     /// <param name="question">The question, without colon.</param>
     /// <returns>The answer, empty when the user gives none; null when the host has nobody to ask.</returns>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Security;
 using EtcdHa.Errors;
@@ -18,9 +19,16 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     /// <summary>How long work may clean up after the pipeline ended early (an error, Select-Object -First).</summary>
     public static readonly TimeSpan CleanUpTime = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long the work may run without progress of its own before the pump shows progress for it.</summary>
+    public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1);
+
+    private const int WaitActivityId = 0x45544343;
+
     // Null: the work has ended. Never disposed: work left behind may still look at it.
     private readonly BlockingCollection<Action?> _calls = [];
     private readonly Dictionary<int, ProgressRecord> _openActivities = [];
+    private readonly long _start = Stopwatch.GetTimestamp();
+    private long _lastWaitReport = Stopwatch.GetTimestamp();
     private volatile bool _closed;
 
     /// <summary>Runs the work to its end. Called on the pipeline thread.</summary>
@@ -33,7 +41,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
             _ => _calls.Add(null), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         try
         {
-            while (_calls.Take(stop) is { } call)
+            while (NextCall() is { } call)
             {
                 call();
             }
@@ -81,6 +89,11 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         else
         {
+            if (_openActivities.Remove(WaitActivityId, out ProgressRecord? wait))
+            {
+                cmdlet.WriteProgress(new(WaitActivityId, wait.Activity, "Done") { RecordType = ProgressRecordType.Completed });
+            }
+
             _openActivities[record.ActivityId] = record;
         }
 
@@ -92,15 +105,30 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => Ask(() => cmdlet.ShouldProcess(description, question, caption));
 
-    public Task<bool> ShouldContinueAsync(string query, string caption)
-        => Ask(() => cmdlet.ShouldContinueUnlessAnsweredForAll(query, caption));
-
     public Task<SecureString?> AskSecretAsync(string question) => Ask(() => cmdlet.AskSecret(question));
 
     public Task<string?> CallAsync(object command, string argument) => Ask(() => cmdlet.Call(command, argument));
 
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
+
+    // Any long wait shows progress, also in work that reports none itself.
+    private Action? NextCall()
+    {
+        Action? call;
+        do
+        {
+            if (Stopwatch.GetElapsedTime(_lastWaitReport) >= QuietTime && _openActivities.Keys.All(id => id == WaitActivityId))
+            {
+                _lastWaitReport = Stopwatch.GetTimestamp();
+                string status = $"Running for {(int)Stopwatch.GetElapsedTime(_start).TotalSeconds} s";
+                cmdlet.WriteProgress(_openActivities[WaitActivityId] = new(WaitActivityId, cmdlet.MyInvocation.MyCommand.Name, status));
+            }
+        }
+        while (!_calls.TryTake(out call, (int)QuietTime.TotalMilliseconds / 2, stop));
+
+        return call;
+    }
 
     private void Post(Action call)
     {

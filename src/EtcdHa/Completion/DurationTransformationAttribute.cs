@@ -7,10 +7,10 @@ namespace EtcdHa.Completion;
 /// and days, <c>365d</c>. A bare number is never ticks of 100 ns, as PowerShell would take it: seconds where a parameter says so, else
 /// refused.</summary>
 [AttributeUsage(AttributeTargets.Property)]
-public sealed class DurationTransformationAttribute : ArgumentTransformationAttribute
+public class DurationTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>True: a bare number is seconds, as with every -TimeoutSec.</summary>
-    public bool BareIsSeconds { get; set; }
+    /// <summary>Whether a number without a unit means seconds.</summary>
+    private protected virtual bool BareIsSeconds => false;
 
     /// <summary>Translates kubeadm's form and .NET's, <c>d.hh:mm:ss</c>; a TimeSpan stays as it is.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">A number without a unit, or a text of neither form.</exception>

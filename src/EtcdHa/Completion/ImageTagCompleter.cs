@@ -11,5 +11,6 @@ public sealed class ImageTagCompleter : ValueCompleter
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
         => (Releases.Given(bound) is { } given ? [given] : KubernetesReleases.All.Reverse())
             .SelectMany(release => release.EtcdTags.Reverse()
-                .Select(tag => (tag.Tag, $"kubeadm's from Kubernetes {release}.{tag.FromPatch} on")));
+                .Select(tag => (tag.Tag, $"kubeadm's from Kubernetes {release}.{tag.FromPatch} on")))
+            .Concat(EtcdAdvisories.Recommended.Select(version => ($"{version}-0", "has no known advisory")));
 }

@@ -15,7 +15,10 @@ public sealed class MemberCompleter : ValueCompleter
         => Members(bound, command).Select(member => (member.Name, member.Address));
 
     internal static IEnumerable<EtcdMember> Members(IDictionary bound, CommandAst command)
-        => Topologies(bound["Topology"] ?? bound["Live"] ?? First(command)).SelectMany(t => t.Members);
+        => Topologies(bound, command).SelectMany(t => t.Members);
+
+    internal static IEnumerable<EtcdTopology> Topologies(IDictionary bound, CommandAst command)
+        => Topologies(bound["Topology"] ?? First(command));
 
     private static IEnumerable<EtcdTopology> Topologies(object? given) => given.Unwrapped() switch
     {

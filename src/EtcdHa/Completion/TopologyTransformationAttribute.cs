@@ -8,6 +8,18 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TopologyTransformationAttribute : ArgumentTransformationAttribute
 {
+    /// <summary>Whether a piped result that describes one member is an error.</summary>
+    public bool RefusesMemberResults { get; set; }
+
+    /// <summary>Whether the first argument may belong to another parameter, as in <c>$topology | Backup-EtcdCluster ./backups</c>. A
+    /// text is then a topology path only if it ends in .yaml or .yml, or names a topology file. Any other text is left to the
+    /// other parameter.</summary>
+    public bool SharesPosition { get; set; }
+
+    /// <summary>Whether the other parameter names a YAML file to write, so that only the content identifies a topology
+    /// file.</summary>
+    public bool OtherIsYamlFile { get; set; }
+
     /// <summary>Reads the file that a text or a FileInfo names; anything else is left to PowerShell's conversion.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The file is no topology, or the object is only its texts.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
@@ -22,12 +34,17 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         }
     }
 
-    private static object? Converted(EngineIntrinsics engine, object? inputData)
+    private object? Converted(EngineIntrinsics engine, object? inputData)
     {
         const string Deserialized = "Deserialized.EtcdHa.";
         if ((inputData as PSObject)?.TypeNames.FirstOrDefault(n => n.StartsWith(Deserialized, StringComparison.Ordinal)) is { } type)
         {
             throw new EtcdTopologyException(EtcdError.TopologyDeserialized, type[Deserialized.Length..]);
+        }
+
+        if (RefusesMemberResults && (inputData as PSObject)?.Properties["Member"]?.Value is { } member)
+        {
+            throw new EtcdTopologyException(EtcdError.MemberResultNotAllowed, member);
         }
 
         string? path = inputData.Unwrapped() switch
@@ -36,7 +53,26 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
             FileInfo file => file.FullName,
             _ => null,
         };
-        return path is null ? inputData : Read(engine, path);
+        return path is null || (SharesPosition && !IsTopologyPath(engine, path)) ? inputData : Read(engine, path);
+    }
+
+    private bool IsTopologyPath(EngineIntrinsics engine, string path)
+    {
+        bool isYaml = Path.GetExtension(path).ToUpperInvariant() is ".YAML" or ".YML";
+        if (isYaml && !OtherIsYamlFile)
+        {
+            return true;
+        }
+
+        try
+        {
+            return TopologyStore.TryLoad(engine.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path)) is not null;
+        }
+        catch (SessionStateException)
+        {
+            // An SSH target such as host:22 looks like a path on a drive that does not exist.
+            return false;
+        }
     }
 
     private static EtcdTopology Read(EngineIntrinsics engine, string path)

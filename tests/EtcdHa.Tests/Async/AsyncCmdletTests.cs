@@ -214,8 +214,8 @@ public sealed class AsyncCmdletTests : IDisposable
     public void Questions_of_parallel_tasks_are_asked_one_by_one_and_each_answered()
     {
         bool[] answers = [];
-        Run("Invoke-Pump $probe", async (pipeline, _) => answers = await Task.WhenAll(
-            Enumerable.Range(0, 20).Select(i => Task.Run(() => pipeline.ShouldContinueAsync($"Overwrite {i}?", "Overwrite"))))).RequireNoErrors();
+        Run("Invoke-Pump $probe -Confirm", async (pipeline, _) => answers = await Task.WhenAll(
+            Enumerable.Range(0, 20).Select(i => Task.Run(() => pipeline.ShouldProcessAsync($"file {i}", "Overwrite"))))).RequireNoErrors();
         Assert.Equal(Enumerable.Repeat(true, 20), answers);
         Assert.Equal(20, _session.Host.Questions.Distinct().Count());
     }

@@ -6,6 +6,10 @@ internal sealed record OperationSettings
     /// <summary>How many hosts are worked on at the same time, from 1.</summary>
     public int ThrottleLimit { get; init; } = 16;
 
+    /// <summary>Whether the operation only shows its plan, as with -WhatIf. Earlier commands of the pipeline have then written
+    /// nothing.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <summary>True for -AllowQuorumLoss: the quorum guard still waits for a safe moment, and continues if there is none.</summary>
     public bool MayLoseQuorum { get; init; }
 

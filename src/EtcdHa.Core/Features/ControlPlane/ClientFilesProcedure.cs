@@ -31,7 +31,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         [
             new("copy-client-files", "Copy the files that differ to the control plane hosts")
             {
-                Preconditions = [token => Task.Run(Read, token)],
+                Preconditions = Context.Settings.IsDryRun ? [] : [token => Task.Run(Read, token)],
                 Pending =
                 [
                     .. Change.OnHosts(

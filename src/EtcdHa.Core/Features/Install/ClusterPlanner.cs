@@ -5,6 +5,7 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -33,7 +34,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             staged = request.Topology.CaKeyHost is null ? staged : Look(request, now);
         }
 
-        var warnings = new List<string>(staged.Warnings);
+        List<string> warnings = [.. staged.Warnings, .. EtcdAdvisories.Of(request.Topology)];
         var changes = new Dictionary<MemberFacts, MemberChanges>(ReferenceEqualityComparer.Instance);
         foreach (MemberFacts facts in looks)
         {

@@ -12,9 +12,6 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     /// <summary>True replaces another CA's certificate on a host.</summary>
     public bool ReplacesCa { get; init; }
 
-    /// <summary>True for -WhatIf. The earlier steps of the guide have then written nothing, so the staging folder is not checked.</summary>
-    public bool IsDryRun { get; init; }
-
     protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless etcd uses it" : null;
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
@@ -22,7 +19,7 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     // A running etcd uses the files at its next handshake, so expired or foreign certificates would cut off all members at once.
     protected override void Check(EtcdMember member)
     {
-        if (IsDryRun)
+        if (Context.Settings.IsDryRun)
         {
             return;
         }

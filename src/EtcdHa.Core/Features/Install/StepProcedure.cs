@@ -93,10 +93,23 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
         ready.Where(results.ContainsKey).Select(member => results[member]).ToList().ForEach(Context.Events.Detail);
     }
 
-    private Task RollAsync(EtcdMember[] disrupted, CancellationToken cancellationToken) => disrupted.Length == 0
-        ? Task.CompletedTask
-        : Context.RollAsync(
+    private async Task RollAsync(EtcdMember[] disrupted, CancellationToken cancellationToken)
+    {
+        if (disrupted.Length == 0)
+        {
+            return;
+        }
+
+        string names = string.Join(", ", disrupted.AsEnumerable());
+        if (!await Context.Events.ConfirmDisruption($"etcd is running on {names}. On one host at a time: {Disruption ?? "update files"}."))
+        {
+            Context.Events.Warning($"Skipped {names}, because the change was not confirmed.");
+            return;
+        }
+
+        await Context.RollAsync(
             Guard, disrupted, async (member, token) => Context.Events.Detail(await ApplyAsync(member, Guard, token)), cancellationToken);
+    }
 
     private async Task<object> ApplyAsync(EtcdMember member, QuorumGuard? quorumGuard, CancellationToken cancellationToken)
     {

@@ -300,10 +300,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         // The API servers trust the existing CA. A new one would lock them out.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         _snapshot = request.SnapshotPath is { } path ? File.OpenRead(path) : null;
-        RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request.MayBeUnverified, cancellationToken)
+        RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request, cancellationToken)
             : topology.Members.FirstOrDefault(m => m.Name == request.Survivor) is { } member ? new(member.Name) { Survivor = member }
             : throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", topology.Members));
-        if (!request.MayBeUnverified)
+        if (!request.MayBeForeign)
         {
             StagedTopology.RefuseForeign(topology, context.StagingPath);
         }

@@ -102,7 +102,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             WrittenAt = new BackupFiles(snapshot.Path).Read()?.Time,
             Size = snapshot.DatabaseSize,
             Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{context.Topology}'"
-                + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -AllowUnproven"),
+                + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -SkipHashCheck"),
         };
 
     private EtcdRecoveryOption Nothing(Site target) => Of(target, EtcdRecoveryWay.None);

@@ -13,8 +13,11 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>The names of members whose hosts are gone for good.</summary>
     public IReadOnlyCollection<string> LostMembers { get; init; } = [];
 
-    /// <summary>True also accepts a file without a checksum, and a snapshot of another cluster.</summary>
-    public bool MayBeUnverified { get; init; }
+    /// <summary>Whether a file without a checksum is accepted.</summary>
+    public bool SkipsHashCheck { get; init; }
+
+    /// <summary>Whether a snapshot of another cluster is accepted.</summary>
+    public bool MayBeForeign { get; init; }
 
     /// <summary>True continues even if the image's etcd is too old to raise the revision.</summary>
     public bool MayKeepRevision { get; init; }

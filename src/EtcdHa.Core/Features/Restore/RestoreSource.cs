@@ -17,14 +17,13 @@ internal sealed record RestoreSource(string Id)
     public EtcdMember? Survivor { get; init; }
 
     /// <param name="file">Stays open.</param>
-    /// <param name="mayBeUnproven">True: also one without its seal, and another cluster's.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotNotFit</c>.</exception>
-    public static RestoreSource Of(FileStream file, EtcdTopology topology, bool mayBeUnproven, CancellationToken cancellationToken)
+    public static RestoreSource Of(FileStream file, EtcdTopology topology, RestoreRequest request, CancellationToken cancellationToken)
     {
         EtcdSnapshot found = SnapshotReader.Read(file, file.Name, cancellationToken);
-        string? why = mayBeUnproven && found.Integrity != EtcdSnapshotIntegrity.Invalid ? null
-            : found.Integrity != EtcdSnapshotIntegrity.Verified ? string.Join("; ", found.Findings)
-            : WhyForeign(found, topology);
+        bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
+            || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
+        string? why = !isIntact ? string.Join("; ", found.Findings) : request.MayBeForeign ? null : WhyForeign(found, topology);
         return why is null
             ? new(found.Sha256) { File = file, Content = found }
             : throw new EtcdClusterException(EtcdError.SnapshotNotFit, file.Name, why) { Subject = found };

@@ -36,6 +36,13 @@ internal static class EtcdAdvisories
     public static IEnumerable<string> Of(Version etcd)
         => All.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} {a.Text}");
 
+    /// <summary>Returns the advisories for the etcd version of a topology. A tag that is not a version has none.</summary>
+    public static IEnumerable<string> Of(EtcdTopology topology)
+        => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];
+
+    /// <summary>The oldest patch release of each minor version that has no advisory, newest first.</summary>
+    public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
+
     /// <summary>All advisories for a version: of one that a cluster is to be brought to, or runs.</summary>
     public static IEnumerable<string> AllOf(Version etcd) => Of(etcd).Concat(
         WithoutHandshakeLimit.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} lets anybody who reaches its ports "

@@ -55,8 +55,6 @@ internal static class VersionGate
         {
             throw new EtcdTopologyException(EtcdError.ExtraArgNamedTwice, old, renamed, etcd);
         }
-
-        warnings.AddRange(EtcdAdvisories.Of(etcd));
     }
 
     /// <summary>Flags of the manifest that not every etcd has.</summary>

@@ -8,7 +8,7 @@ internal static class BackupScheduleRules
     public const int MaxKeepLast = 1000;
 
     // A systemd calendar repeats evenly only for divisors of an hour or a day.
-    private static readonly int[] IntervalMinutes = [15, 30, 60, 120, 180, 240, 360, 480, 720, 1440];
+    public static readonly int[] IntervalMinutes = [15, 30, 60, 120, 180, 240, 360, 480, 720, 1440];
 
     public static bool IsValid(EtcdBackupScheduleSettings schedule)
         => IntervalMinutes.Any(minutes => TimeSpan.FromMinutes(minutes) == schedule.Interval)

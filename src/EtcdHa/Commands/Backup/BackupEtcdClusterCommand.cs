@@ -2,6 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
+using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
@@ -33,23 +34,28 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Every night, with the last seven kept</summary>
 /// <code>$ErrorActionPreference = 'Stop'; Import-EtcdTopology ./etcd.yaml | Backup-EtcdCluster -Path ./backups;
-/// Remove-EtcdSnapshot ./backups -KeepDaily 7 -Confirm:$false</code>
+/// Remove-EtcdBackup ./backups -KeepDaily 7 -Confirm:$false</code>
 /// <para>For a scheduled task: a backup that fails ends it, and none is removed.</para>
 /// </example>
-[Cmdlet(VerbsData.Backup, "EtcdCluster", SupportsShouldProcess = true)]
+[Cmdlet(VerbsData.Backup, "EtcdCluster", SupportsShouldProcess = true,
+    DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdBackup))]
 public sealed class BackupEtcdClusterCommand : ClusterCommand
 {
     private string _path = "";
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
-    [TopologyTransformation]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>A folder, in which the backup gets a name; or the snapshot's file, a name that ends in .db. Nothing is
     /// overwritten.</summary>
-    [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
+    [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
     /// <summary>A script block, or the name of a program, that takes the finished backup elsewhere. It gets the snapshot's path. It has

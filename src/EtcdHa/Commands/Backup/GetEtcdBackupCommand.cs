@@ -11,17 +11,17 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>See what there is</summary>
-/// <code>Get-EtcdSnapshot ./backups</code>
+/// <code>Get-EtcdBackup ./backups</code>
 /// <para>One row a backup.</para>
 /// </example>
 /// <example>
 /// <summary>Is there a good backup of today?</summary>
-/// <code>[bool](Get-EtcdSnapshot ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</code>
+/// <code>[bool](Get-EtcdBackup ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</code>
 /// <para>For monitoring.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdSnapshot")]
+[Cmdlet(VerbsCommon.Get, "EtcdBackup")]
 [OutputType(typeof(EtcdBackup))]
-public sealed class GetEtcdSnapshotCommand : PSCmdlet
+public sealed class GetEtcdBackupCommand : PSCmdlet
 {
     /// <summary>Folders; wildcards are allowed. Default: the current location.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]

@@ -23,13 +23,14 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdBackupSchedule))]
 public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
 {
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Activity => "Looking at the backups";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        // The newest backup may be on any host.
-        RequireAllMembers(cluster.Topology, cluster.Members);
         EtcdBackupSchedule schedule =
             await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, cancellationToken);
         cluster.Pipeline.WriteObject(schedule with { StagingPath = cluster.StagingPath });

@@ -1,8 +1,8 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Commands;
 
@@ -13,7 +13,7 @@ namespace EtcdHa.Commands;
 /// leader. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is
 /// not taken.</para>
 /// <para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They
-/// hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdSnapshot brings the newest to the workstation, as
+/// hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdBackup brings the newest to the workstation, as
 /// whole backups.</para>
 /// <para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
@@ -36,9 +36,9 @@ namespace EtcdHa.Commands;
 public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
     /// <summary>The time from one backup to the next. The hosts take turns within it, and each may be late by a twelfth of it.</summary>
-    [Parameter, ValidateSet("15m", "30m", "1h", "2h", "3h", "4h", "6h", "8h", "12h", "24h")]
+    [Parameter, DurationTransformation, ArgumentCompleter(typeof(BackupIntervalCompleter))]
     [PSDefaultValue(Help = "the topology's, or 6h")]
-    public string? Interval { get; set; }
+    public TimeSpan? Interval { get; set; }
 
     /// <summary>How many backups stay on each host. An older one goes only once a newer one is there.</summary>
     [Parameter, ValidateRange(1, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "the topology's, or 8")]
@@ -49,18 +49,25 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ScheduleBackups, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
+    private protected override void Check(EtcdTopology topology)
+        => BackupScheduleRules.Check(Interval is { } interval ? new() { Interval = interval } : null);
+
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
     {
         EtcdBackupScheduleSettings current = context.Topology.BackupSchedule ?? new();
         var schedule = new EtcdBackupScheduleSettings
         {
-            Interval = GoDuration.TryParse(Interval?.ToLowerInvariant() ?? "", out TimeSpan interval) ? interval : current.Interval,
+            Interval = Interval ?? current.Interval,
             KeepLast = KeepLast ?? current.KeepLast,
         };
-        if (schedule != context.Topology.BackupSchedule)
+        if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
             // One schedule applies to all hosts.
-            RequireAllMembers(context.Topology, members);
+            throw new EtcdTopologyException(
+                EtcdError.ClusterNotWhole, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
+            {
+                Subject = context.Topology,
+            };
         }
 
         return new BackupScheduleProcedure(context, members, schedule);

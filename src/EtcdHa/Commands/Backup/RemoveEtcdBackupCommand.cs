@@ -17,17 +17,17 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>See what would go</summary>
-/// <code>Remove-EtcdSnapshot ./backups -KeepHourly 24 -KeepDaily 7 -KeepWeekly 4 -WhatIf</code>
+/// <code>Remove-EtcdBackup ./backups -KeepHourly 24 -KeepDaily 7 -KeepWeekly 4 -WhatIf</code>
 /// <para>Nothing is removed.</para>
 /// </example>
 /// <example>
 /// <summary>Keep the last ten</summary>
-/// <code>Remove-EtcdSnapshot ./backups -KeepLast 10</code>
+/// <code>Remove-EtcdBackup ./backups -KeepLast 10</code>
 /// <para>Asks about each.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Remove, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[Cmdlet(VerbsCommon.Remove, "EtcdBackup", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdBackup))]
-public sealed class RemoveEtcdSnapshotCommand : AsyncCmdlet
+public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
 {
     private string _folder = "";
 

@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 /// <para>Every byte is checked against the SHA-256 at the file's end, which etcdctl snapshot status does not look at, and every page of the
 /// database. Verified: it is what etcd wrote. Unsealed: the database is whole, but has no SHA-256, as one that was copied out of a data
 /// directory. Invalid: Findings says what is wrong, and where.</para>
-/// <para>With -Live the members of the running cluster are asked for their own hash of the same revision. LiveProof is then Proven,
+/// <para>With -Topology the members of the running cluster are asked for their own hash of the same revision. LiveProof is then Proven,
 /// Different, or NoLongerPossible where they have compacted that revision since, which says nothing against the file.</para>
 /// <para>With -Boot an etcd is started with the data on a member's host, beside the member, by that host's own program. It is asked for
 /// hash and keys, takes a write, and is ended; nothing of it stays there. Nobody reaches it but root on that host, and the member does
@@ -30,12 +30,12 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Ask the running cluster whether the data is its own</summary>
-/// <code>Test-EtcdSnapshot ./backups/*.db -Live ./etcd.yaml</code>
+/// <code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</code>
 /// <para>LiveProof is Proven where it is.</para>
 /// </example>
 /// <example>
 /// <summary>Have a real etcd start with the newest backup</summary>
-/// <code>(Get-EtcdSnapshot ./backups)[0] | Test-EtcdSnapshot -Live ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</code>
+/// <code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</code>
 /// <para>IsSameData is true when it served what the file has.</para>
 /// </example>
 /// <example>
@@ -69,9 +69,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
     /// <summary>The topology of the running cluster whose members are asked for their hash.</summary>
     [Parameter, ValidateNotNull, TopologyTransformation]
-    public EtcdTopology? Live { get; set; }
+    public EtcdTopology? Topology { get; set; }
 
-    /// <summary>Also starts an etcd with the data on the host of a member of -Live, and ends it again.</summary>
+    /// <summary>Also starts an etcd with the data on the host of a member of -Topology, and ends it again.</summary>
     [Parameter]
     public SwitchParameter Boot { get; set; }
 
@@ -88,7 +88,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
-    /// <summary>Gives one Boolean instead of rows: true when every file is verified, with -Live LiveProof is not Different,
+    /// <summary>Gives one Boolean instead of rows: true when every file is verified, with -Topology LiveProof is not Different,
     /// and with -Boot etcd served its data.</summary>
     [Parameter]
     public SwitchParameter Quiet { get; set; }
@@ -108,33 +108,33 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
-        this.Require(Live ?? (object)_files, () =>
+        this.Require(Topology ?? (object)_files, () =>
         {
-            if (Boot && Live is null)
+            if (Boot && Topology is null)
             {
                 throw new EtcdTopologyException(EtcdError.BootWithoutLive);
             }
 
-            if (Live is not null && Member is not null && !Live.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
+            if (Topology is not null && Member is not null && !Topology.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
             {
-                throw new EtcdTopologyException(EtcdError.MemberNotFound, Member, string.Join(", ", Live.Members));
+                throw new EtcdTopologyException(EtcdError.MemberNotFound, Member, string.Join(", ", Topology.Members));
             }
 
-            _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Live));
+            _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
         });
         base.EndProcessing();
     }
 
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        if (Live is null)
+        if (Topology is null)
         {
             await TestAsync(pipeline, Task.FromResult, null, cancellationToken);
         }
         else if (_files.Count > 0)
         {
             var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, null, null));
-            EtcdTopology topology = RecordedFields.Resolve(Live, _staging);
+            EtcdTopology topology = RecordedFields.Resolve(Topology, _staging);
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, HostsAtOnce, "Asking the members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);

@@ -18,14 +18,12 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Unregister, "EtcdBackupSchedule", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UnregisterEtcdBackupScheduleCommand : ProcedureCommand
+public sealed class UnregisterEtcdBackupScheduleCommand : WholeClusterCommand
 {
     private protected override string Activity => "Ending backups";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
-
-    private protected override bool AllowsSomeMembers => false;
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new BackupScheduleProcedure(context, members, null);

@@ -28,7 +28,7 @@ namespace EtcdHa.Commands;
 /// keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</para>
 /// <para>Other clients must trust the new CA, too, before the second pass, and have a
 /// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and a run
-/// that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Pass Trust to get
+/// that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Phase Trust to get
 /// the new CA first. Once the third pass was begun, all that holds for
 /// -Undo, too. If the topology lists no control plane hosts, a warning says so.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each pass and member.
@@ -41,8 +41,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Pass by pass</summary>
-/// <code>$topology | Update-EtcdCertificateAuthority -Pass Trust</code>
-/// <para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Pass.</para>
+/// <code>$topology | Update-EtcdCertificateAuthority -Phase Trust</code>
+/// <para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</para>
 /// </example>
 /// <example>
 /// <summary>Take it back</summary>
@@ -53,14 +53,14 @@ namespace EtcdHa.Commands;
     VerbsData.Update, "EtcdCertificateAuthority", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = Forward)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
+public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
 {
     private const string Forward = "Forward";
     private const string Back = "Back";
 
     /// <summary>The pass to take: the one that was begun last, or the next. Default: all that are left.</summary>
     [Parameter(ParameterSetName = Forward)]
-    public EtcdAuthorityPass Pass { get; set; }
+    public EtcdAuthorityPass Phase { get; set; }
 
     /// <summary>Algorithm of the new CA's key, such as ECDSA-P256. That of the other certificates is the topology's.</summary>
     [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "the topology's")]
@@ -85,19 +85,17 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 
     /// <summary>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same
     /// time to restart.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Replacing the certificate authority";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };
 
-    private protected override bool AllowsSomeMembers => false;
-
-    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
         context,
-        new() { IsRollback = Undo, Pass = Pass, SkipSnapshot = SkipSnapshot, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient });
+        new() { IsRollback = Undo, Pass = Phase, SkipSnapshot = SkipSnapshot, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient });
 }

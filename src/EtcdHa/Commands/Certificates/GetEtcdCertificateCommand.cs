@@ -21,7 +21,7 @@ namespace EtcdHa.Commands;
 /// was not checked.</para>
 /// <para>It needs neither a quorum nor a client certificate, and works when everything has expired. Private keys stay where they are: a
 /// host tells only whether one belongs to its certificate. A host that cannot be looked at is an error, a member that does not answer a
-/// row, and neither holds up the others for longer than -TimeoutSec.</para>
+/// row, and neither holds up the others for longer than -Timeout.</para>
 /// <para>State says the gravest of the Findings: Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch, ServedDiffers (a renewed
 /// file and a process that still serves another one), and more. etcd looks at validity when a connection is made: a cluster may be healthy
 /// with certificates that have ended, until its members connect anew.</para>
@@ -60,8 +60,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>Seconds a host and its member have to answer, connecting and logging in included.</summary>
-    [Parameter, ValidateRange(1, 3600)]
-    public int TimeoutSec { get; set; } = 30;
+    [Parameter, Duration(1, 3600)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How many hosts are worked on at the same time.</summary>
     [Parameter, ValidateRange(1, 1024)]
@@ -95,14 +95,14 @@ public sealed class GetEtcdCertificateCommand : SshCommand
             async (place, output, token) =>
             {
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-                limit.CancelAfter(TimeSpan.FromSeconds(TimeoutSec));
+                limit.CancelAfter(Timeout);
                 try
                 {
                     await place.ObserveAsync(new CertificateInspector(connector, review, output.Log, limit.Token));
                 }
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {
-                    throw new EtcdTimeoutException(e, EtcdError.RemoteCommandTimeout, place.Name, "tell its certificates", TimeoutSec)
+                    throw new EtcdTimeoutException(e, EtcdError.RemoteCommandTimeout, place.Name, "tell its certificates", Timeout.TotalSeconds)
                     {
                         Subject = place.Name,
                     };

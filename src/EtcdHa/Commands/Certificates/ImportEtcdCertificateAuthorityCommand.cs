@@ -40,7 +40,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
 
     /// <summary>Replaces another authority that the staging folder holds.</summary>
     [Parameter]
-    public SwitchParameter Force { get; set; }
+    public SwitchParameter ReplaceCa { get; set; }
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -54,7 +54,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             if (_seen.Add(staging) && ShouldProcess(staging, $"Import the certificate authority {certificate}"))
             {
                 EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(
-                    certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, Force);
+                    certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, ReplaceCa);
                 WriteVerbose($"{ca.Path}: {ca.Status}");
                 WriteObject(ca with { Topology = Topology });
             }

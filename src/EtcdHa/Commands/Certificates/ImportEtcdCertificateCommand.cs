@@ -4,6 +4,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
+using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
@@ -26,22 +27,28 @@ namespace EtcdHa.Commands;
 /// <code>Get-ChildItem ./signed -Filter *.crt | Import-EtcdCertificate -Topology $topology</code>
 /// <para>The same, with the files chosen by another command.</para>
 /// </example>
-[Cmdlet(VerbsData.Import, "EtcdCertificate", SupportsShouldProcess = true, DefaultParameterSetName = ByPath)]
+[Cmdlet(VerbsData.Import, "EtcdCertificate", SupportsShouldProcess = true,
+    DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdCertificateSet), typeof(EtcdMemberCertificate))]
 public sealed class ImportEtcdCertificateCommand : MemberCommand
 {
-    private const string ByPath = "Path";
     private const string ByLiteralPath = "LiteralPath";
 
     private readonly List<string> _files = [];
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
-    [TopologyTransformation]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = ByLiteralPath)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>Files with signed certificates, PEM; wildcards are allowed.</summary>
-    [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByPath), SupportsWildcards, ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
+    [SupportsWildcards, ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
     /// <summary>Files with signed certificates, taken literally.</summary>

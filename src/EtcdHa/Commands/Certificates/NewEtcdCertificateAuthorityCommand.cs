@@ -17,6 +17,9 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdCertificateAuthority))]
 public sealed class NewEtcdCertificateAuthorityCommand : MemberCommand
 {
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Effect => "Make the etcd certificate authority";
     private protected override StagingUse Staging => StagingUse.Needed;
     private protected override bool IsPerTopology => true;

@@ -11,7 +11,7 @@ namespace EtcdHa.Commands;
 /// usages kubeadm would give the certificate. Private keys stay in the staging folder. Import-EtcdCertificate takes what the CA signed;
 /// Import-EtcdCertificateAuthority without -KeyPath takes the CA's own certificate, before or after.</para>
 /// <para>Keys and requests that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another
-/// request's) is an error that names the file and every difference; -Force makes it anew, with a new key, and removes the certificate of
+/// request's) is an error that names the file and every difference; -Reissue makes it anew, with a new key, and removes the certificate of
 /// the old one.</para>
 /// </remarks>
 /// <example>
@@ -26,7 +26,7 @@ public sealed class NewEtcdCertificateRequestCommand : MemberCommand
 {
     /// <summary>Makes keys and requests that are not right anew.</summary>
     [Parameter]
-    public SwitchParameter Force { get; set; }
+    public SwitchParameter Reissue { get; set; }
 
     private protected override string Effect => "Make the member's keys and certificate requests";
     private protected override StagingUse Staging => StagingUse.Needed;
@@ -34,7 +34,7 @@ public sealed class NewEtcdCertificateRequestCommand : MemberCommand
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        CertificateReplacement replacement = Force ? CertificateReplacement.Wrong : CertificateReplacement.None;
+        CertificateReplacement replacement = Reissue ? CertificateReplacement.Wrong : CertificateReplacement.None;
         Task<IReadOnlyList<EtcdCertificateRequest>> MakeAsync(MemberWork work)
             => new StagingFolder(work.StagingPath).Requests(work.Topology, work.Member).EnsureAsync(replacement, cancellationToken);
         foreach ((MemberWork work, Task<IReadOnlyList<EtcdCertificateRequest>> making) in members.Select(w => (w, MakeAsync(w))).ToArray())

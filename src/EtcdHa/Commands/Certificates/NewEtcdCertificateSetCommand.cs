@@ -11,7 +11,7 @@ namespace EtcdHa.Commands;
 /// parallel. A folder that has no CA and no certificates yet gets a new CA first.</para>
 /// <para>Certificates that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another
 /// certificate's, another CA, expired) is an error that names the file and every difference, where kubeadm would reuse it in silence;
-/// -Force makes it anew.</para>
+/// -Reissue makes it anew.</para>
 /// </remarks>
 /// <example>
 /// <summary>Make a CA and all certificates</summary>
@@ -29,7 +29,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
 {
     /// <summary>Makes leaf certificates that are not right anew.</summary>
     [Parameter]
-    public SwitchParameter Force { get; set; }
+    public SwitchParameter Reissue { get; set; }
 
     private protected override string Effect => "Make the member's certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
@@ -51,7 +51,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
                 pipeline.WriteWarning(warning);
             }
 
-            CertificateReplacement replacement = Force ? CertificateReplacement.Wrong : CertificateReplacement.None;
+            CertificateReplacement replacement = Reissue ? CertificateReplacement.Wrong : CertificateReplacement.None;
             foreach ((MemberWork work, Task<EtcdCertificateSet> set) in folder
                 .Select(w => (w, staging.Certificates(w.Topology, w.Member, now).EnsureAsync(replacement, cancellationToken))).ToArray())
             {

@@ -69,15 +69,15 @@ public sealed class UpdateEtcdCertificateCommand : ProcedureCommand
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
 
     /// <summary>Seconds that members have to serve again after each renewal.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Renewing certificates";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RenewCertificates, members);
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RenewalProcedure(
         context, new(members, Name ?? KubeadmCertificates.LeafNames) { Within = Within, AddedSans = AddSan, KeyAlgorithm = KeyAlgorithm });

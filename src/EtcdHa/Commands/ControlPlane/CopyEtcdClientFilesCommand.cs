@@ -4,6 +4,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Errors;
+using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
@@ -14,7 +15,7 @@ namespace EtcdHa.Commands;
 /// below /etc/kubernetes/pki or -CertificatesDirectory. The CA's key is never copied. They are staged, verified and renamed in as by
 /// Copy-EtcdMemberFiles; files that are already right are left alone.</para>
 /// <para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is
-/// connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -Force: its API server
+/// connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -ReplaceCa: its API server
 /// may use the etcd that goes with it.</para>
 /// <para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate
 /// renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To
@@ -31,20 +32,25 @@ namespace EtcdHa.Commands;
 /// ApiServer</code>
 /// <para>Asks every member from that host, as the API server's client.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Copy, "EtcdClientFiles", SupportsShouldProcess = true)]
+[Cmdlet(VerbsCommon.Copy, "EtcdClientFiles", SupportsShouldProcess = true,
+    DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdClientFiles))]
 public sealed class CopyEtcdClientFilesCommand : StepCommand
 {
     private string? _directory;
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
-    [TopologyTransformation]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the
     /// topology's. Default: the control plane hosts that the topology lists.</summary>
-    [Parameter(Position = 0), Alias("ComputerName"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's control plane hosts")]
+    [Parameter(Position = 1, ParameterSetName = TopologyFirst)]
+    [Parameter(Position = 0, ParameterSetName = TopologyPiped)]
+    [Alias("ComputerName"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's control plane hosts")]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? SshTarget { get; set; }
@@ -55,7 +61,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
 
     /// <summary>Replaces an etcd CA certificate on a host that is another one.</summary>
     [Parameter]
-    public SwitchParameter Force { get; set; }
+    public SwitchParameter ReplaceCa { get; set; }
 
     private protected override void Begin()
     {
@@ -87,7 +93,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
             : cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new ClientFilesProcedure(context, members[0], SshTarget, DirectoryOf(context.Topology)) { ReplacesCa = Force };
+        => new ClientFilesProcedure(context, members[0], SshTarget, DirectoryOf(context.Topology)) { ReplacesCa = ReplaceCa };
 
     private string DirectoryOf(EtcdTopology topology) => _directory ?? topology.ControlPlaneCertificatesDirectory;
 }

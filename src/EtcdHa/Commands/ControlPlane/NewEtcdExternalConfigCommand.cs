@@ -4,6 +4,7 @@ using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
+using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
@@ -24,19 +25,24 @@ namespace EtcdHa.Commands;
 /// <code>($topology | New-EtcdExternalConfig -KubernetesVersion v1.34.9 -ApiVersion v1beta3).Content</code>
 /// <para>Writes no file; the control plane may be of another Kubernetes version than etcd's manifests.</para>
 /// </example>
-[Cmdlet(VerbsCommon.New, "EtcdExternalConfig", SupportsShouldProcess = true)]
+[Cmdlet(VerbsCommon.New, "EtcdExternalConfig", SupportsShouldProcess = true,
+    DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdExternalConfig))]
 public sealed class NewEtcdExternalConfigCommand : PSCmdlet
 {
     private readonly List<EtcdTopology> _seen = [];
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
-    [TopologyTransformation]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true, OtherIsYamlFile = true)]
     public EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The file, taken literally. Without it no file is written and the text is in the result's Content.</summary>
-    [Parameter(Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "no file")]
+    [Parameter(Position = 1, ParameterSetName = TopologyFirst)]
+    [Parameter(Position = 0, ParameterSetName = TopologyPiped)]
+    [Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "no file")]
     public string? Path { get; set; }
 
     /// <summary>The control plane's Kubernetes version. Default: the topology's.</summary>

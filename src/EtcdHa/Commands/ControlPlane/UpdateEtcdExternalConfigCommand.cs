@@ -46,12 +46,12 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     public override string[]? Member { get; set; }
 
     /// <summary>Seconds an API server has to come back.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int TimeoutSec { get; set; } = 240;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(240);
 
     /// <summary>Also changes an API server that uses none of the members so far.</summary>
     [Parameter]
-    public SwitchParameter Force { get; set; }
+    public SwitchParameter AllowOtherCluster { get; set; }
 
     /// <summary>Also restarts API servers that use the members already, for example after a restore.</summary>
     [Parameter]
@@ -63,8 +63,8 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
 
     private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(TimeoutSec) };
+    private protected override OperationSettings Limits => new() { HealthTimeout = Timeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new ExternalConfigProcedure(context, members[0]) { MayReplaceOtherEtcd = Force, AlwaysRestarts = Restart };
+        => new ExternalConfigProcedure(context, members[0]) { MayReplaceOtherEtcd = AllowOtherCluster, AlwaysRestarts = Restart };
 }

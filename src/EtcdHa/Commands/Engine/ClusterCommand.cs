@@ -53,18 +53,6 @@ public abstract class ClusterCommand : SshCommand
     /// <summary>Works on one cluster, off the pipeline thread.</summary>
     private protected abstract Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken);
 
-    /// <exception cref="EtcdTopologyException"><c>ClusterNotWhole</c>: -Member has chosen only some members.</exception>
-    private protected void RequireAllMembers(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-    {
-        if (members.Count < topology.Members.Count)
-        {
-            throw new EtcdTopologyException(EtcdError.ClusterNotWhole, string.Join(", ", members), topology, MyInvocation.MyCommand.Name)
-            {
-                Subject = topology,
-            };
-        }
-    }
-
     /// <summary>What is written after all clusters, or null.</summary>
     private protected virtual object? Verdict(int failedClusters) => null;
 }

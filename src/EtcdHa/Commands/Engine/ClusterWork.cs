@@ -111,15 +111,12 @@ internal sealed class ClusterWork(
         => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
 
     /// <summary>Runs a procedure and writes its <see cref="EtcdOperation"/>, unless it was refused or not confirmed.</summary>
-    /// <param name="asks">False runs the plan without showing it.</param>
     /// <exception cref="ProcedureFailedException">The run did not complete.</exception>
-    public async Task RunAsync(
-        ClusterContext context, Func<ClusterContext, Procedure> create, bool asks, CancellationToken cancellationToken)
+    public async Task RunAsync(ClusterContext context, Func<ClusterContext, Procedure> create, CancellationToken cancellationToken)
     {
-        Func<string, Task<bool>> confirm = asks ? ConfirmAsync : _ => Task.FromResult(true);
         try
         {
-            if (await Runner.RunAsync(context, create, confirm, cancellationToken) is { } operation)
+            if (await Runner.RunAsync(context, create, ConfirmAsync, cancellationToken) is { } operation)
             {
                 pipeline.WriteObject(operation);
             }

@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
@@ -5,15 +6,25 @@ namespace EtcdHa.Commands;
 /// <summary>A step that may disrupt a running etcd.</summary>
 public abstract class DisruptiveStepCommand : StepCommand
 {
+    private bool _confirmsPlan;
+
     /// <summary>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a
     /// change is refused.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>Seconds the running cluster has to allow each restart, and to become healthy again after it.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
+    private protected sealed override bool ConfirmsPlan => _confirmsPlan;
+
+    // Only a restart has a high impact. With the default preference, a first build and a run without changes therefore do not prompt.
+    private protected sealed override void Begin() => _confirmsPlan = IsDryRun
+        || MyInvocation.BoundParameters.ContainsKey("Confirm")
+        || !LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)
+        || preference != ConfirmImpact.High;
 
     private protected override OperationSettings Limits
-        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 }

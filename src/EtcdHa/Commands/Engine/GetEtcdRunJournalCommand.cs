@@ -17,17 +17,17 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>Who works on the hosts now</summary>
-/// <code>$topology | Get-EtcdRun | Where-Object State -eq Running</code>
+/// <code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</code>
 /// <para>The holder of each host's lock, if there is one.</para>
 /// </example>
 /// <example>
 /// <summary>Where the last run ended</summary>
-/// <code>$topology | Get-EtcdRun -Newest 1 | Format-List State, Owner, StepInFlight, Steps</code>
+/// <code>$topology | Get-EtcdRunJournal -Newest 1 | Format-List State, Owner, StepInFlight, Steps</code>
 /// <para>The newest run of each host, with its steps and the one it was in.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdRun")]
+[Cmdlet(VerbsCommon.Get, "EtcdRunJournal")]
 [OutputType(typeof(EtcdRunJournal))]
-public sealed class GetEtcdRunCommand : HostCommand
+public sealed class GetEtcdRunJournalCommand : HostCommand
 {
     private readonly HashSet<string> _folders = [];
     private readonly List<EtcdRunJournal> _workstation = [];

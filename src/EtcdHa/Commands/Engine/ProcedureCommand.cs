@@ -14,20 +14,9 @@ public abstract class ProcedureCommand : ClusterCommand
     /// <param name="members">The members that were chosen with -Member; all by default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
-    /// <summary>False for a cmdlet that refuses to work on only some members.</summary>
-    private protected virtual bool AllowsSomeMembers => true;
-
-    /// <summary>False if the operator has turned off the confirmation with a switch of the cmdlet.</summary>
-    private protected virtual bool Asks => true;
-
     private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        if (!AllowsSomeMembers)
-        {
-            RequireAllMembers(cluster.Topology, cluster.Members);
-        }
-
-        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits);
-        return cluster.RunAsync(context, run => Create(run, cluster.Members), Asks, cancellationToken);
+        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits with { IsDryRun = IsDryRun });
+        return cluster.RunAsync(context, run => Create(run, cluster.Members), cancellationToken);
     }
 }

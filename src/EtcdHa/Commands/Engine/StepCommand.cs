@@ -17,6 +17,9 @@ public abstract class StepCommand : ClusterCommand
     /// <param name="members">The members that were chosen with -Member or by the results of an earlier step; all by default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
+    /// <summary>Whether the whole plan goes through ShouldProcess. If not, the step asks only before it disrupts a running etcd.</summary>
+    private protected virtual bool ConfirmsPlan => true;
+
     // The plan of a step needs no host. The guard runs after the confirmation, so that -WhatIf and a missing file connect to none.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -41,12 +44,16 @@ public abstract class StepCommand : ClusterCommand
 
     private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits);
+        ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits with { IsDryRun = IsDryRun });
         try
         {
-            await Runner.RunAsync(
-                context.With(context.Events with { Detail = cluster.Pipeline.WriteObject, PhaseEnded = _ => { } }),
-                run => Create(run, cluster.Members), ConfirmAsync, cancellationToken);
+            RunEvents events = context.Events with
+            {
+                Detail = cluster.Pipeline.WriteObject,
+                PhaseEnded = _ => { },
+                ConfirmDisruption = ConfirmsPlan ? context.Events.ConfirmDisruption : cluster.ConfirmAsync,
+            };
+            await Runner.RunAsync(context.With(events), run => Create(run, cluster.Members), ConfirmAsync, cancellationToken);
         }
         catch (ProcedureFailedException e)
         {
@@ -59,7 +66,7 @@ public abstract class StepCommand : ClusterCommand
 
         async Task<bool> ConfirmAsync(string plan)
         {
-            bool isConfirmed = await cluster.ConfirmAsync(plan);
+            bool isConfirmed = !ConfirmsPlan || await cluster.ConfirmAsync(plan);
             await (isConfirmed ? ConnectAsync(cluster, cancellationToken) : Task.CompletedTask);
             return isConfirmed;
         }

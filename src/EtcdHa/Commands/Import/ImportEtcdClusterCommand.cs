@@ -53,7 +53,7 @@ namespace EtcdHa.Commands;
 /// <code>$topology = Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh</code>
 /// <para>Updates etcd.yaml and the etcd-staging folder beside it. Add -IncludeCaKey after a CA rotation.</para>
 /// </example>
-[Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = OfHost)]
+[Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = OfTopology)]
 [OutputType(typeof(EtcdTopology))]
 public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 {
@@ -70,7 +70,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public EtcdSshTarget SshTarget { get; set; } = null!;
 
     /// <summary>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfTopology), ValidateNotNull]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfTopology)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>Updates the topology's file and its existing staging folder from the hosts.</summary>

@@ -12,7 +12,7 @@ namespace EtcdHa.Commands;
 /// copied: an etcd that runs would serve them at once.</para>
 /// <para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies
 /// the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA
-/// is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each
+/// is refused without -ReplaceCa. While etcd runs with that CA it is refused with -ReplaceCa, too: the members would no longer trust each
 /// other.</para>
 /// </remarks>
 /// <example>
@@ -26,23 +26,19 @@ namespace EtcdHa.Commands;
 /// Copy-EtcdMemberFiles</code>
 /// <para>The CA's key stays on the workstation.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true)]
+[Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdMemberFiles))]
 public sealed class CopyEtcdMemberFilesCommand : DisruptiveStepCommand
 {
-    private bool _isWhatIf;
-
     /// <summary>Replaces a CA certificate on a host that is another one.</summary>
     [Parameter]
-    public SwitchParameter Force { get; set; }
+    public SwitchParameter ReplaceCa { get; set; }
 
     private protected override string Activity => "Copying member files";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(Force ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles, members);
-
-    private protected override void Begin() => _isWhatIf = IsWhatIf;
+        => new(ReplaceCa ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles, members);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new MemberFilesStep(context, members) { ReplacesCa = Force, IsDryRun = _isWhatIf };
+        => new MemberFilesStep(context, members) { ReplacesCa = ReplaceCa };
 }

@@ -32,7 +32,7 @@ namespace EtcdHa.Commands;
 /// <code>$tag = (Get-EtcdImage -From ubuntu@10.0.0.6 -KubernetesVersion v1.99.0).Tag</code>
 /// <para>Runs kubeadm config images list on the host. Give the tag to New-EtcdTopology as -ImageTag.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdImage", DefaultParameterSetName = ByVersion)]
+[Cmdlet(VerbsCommon.Get, "EtcdImage", DefaultParameterSetName = ByTopology)]
 [OutputType(typeof(EtcdContainerImage))]
 public sealed class GetEtcdImageCommand : AsyncCmdlet
 {
@@ -44,11 +44,10 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     private readonly HashSet<EtcdTopology> _seen = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The topology, or the result of any step, which carries it.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
-        ParameterSetName = ByTopology)]
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByTopology)]
     [ValidateNotNull]
-    [TopologyTransformation]
-    public EtcdTopology Topology { get; set; } = null!;
+    [TopologyTransformation(SharesPosition = true)]
+    public EtcdTopology? Topology { get; set; }
 
     /// <summary>Kubernetes versions, vX.Y.Z. Default: the newest that was compared with a real kubeadm; with -From that kubeadm's
     /// own.</summary>
@@ -82,7 +81,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        if (ParameterSetName == ByTopology)
+        if (Topology is not null)
         {
             if (_seen.Add(Topology))
             {

@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -7,7 +8,7 @@ namespace EtcdHa.Commands;
 
 /// <summary>Installs a cluster, or makes an existing cluster match its topology.</summary>
 /// <remarks>
-/// <para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Force or -Confirm:$false is given. It then checks
+/// <para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Confirm:$false is given. It then checks
 /// the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and
 /// changes nothing.</para>
 /// <para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts
@@ -30,9 +31,6 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class InstallEtcdClusterCommand : ProcedureCommand
 {
-    private bool _asks = true;
-    private bool _isWhatIf;
-
     /// <summary>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says
     /// whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The
     /// member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</summary>
@@ -40,12 +38,12 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     public EtcdStaleData StaleData { get; set; }
 
     /// <summary>Seconds a kubelet has to come up after its restart.</summary>
-    [Parameter, ValidateRange(1, 600)]
-    public int TimeoutSec { get; set; } = 30;
+    [Parameter, Duration(1, 600)]
+    public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Seconds the cluster has to become healthy.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>Does not check the hosts as Test-EtcdHost does.</summary>
     [Parameter]
@@ -57,10 +55,6 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }
 
-    /// <summary>Asks nothing. What would stop the running cluster is refused all the same.</summary>
-    [Parameter]
-    public SwitchParameter Force { get; set; }
-
     /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
@@ -69,19 +63,10 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
 
-    // With -Force nothing is asked, but -WhatIf and -Confirm still mean what they say.
-    private protected override void Collect()
-    {
-        _isWhatIf = IsWhatIf;
-        _asks = !Force || _isWhatIf || MyInvocation.BoundParameters.ContainsKey("Confirm");
-    }
-
-    private protected override bool Asks => _asks;
-
     private protected override OperationSettings Limits => new()
     {
-        KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec),
-        HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec),
+        KubeletTimeout = KubeletTimeout,
+        HealthTimeout = HealthTimeout,
         MayLoseQuorum = AllowQuorumLoss,
     };
 
@@ -90,7 +75,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         var settings = new EtcdPlanSettings { StaleData = StaleData, DisableBootstrap = DisableBootstrap };
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
-            Options = new() { ChecksHosts = !SkipHostCheck, IsDryRun = _isWhatIf },
+            Options = new() { ChecksHosts = !SkipHostCheck, IsDryRun = context.Settings.IsDryRun },
         };
     }
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
@@ -24,7 +25,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Pull over a slow connection</summary>
-/// <code>$topology | Install-EtcdImage -Member infra1 -TimeoutSec 1200</code>
+/// <code>$topology | Install-EtcdImage -Member infra1 -Timeout 1200</code>
 /// <para>Allows 20 minutes for the pull on one host.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdImage", SupportsShouldProcess = true)]
@@ -32,8 +33,8 @@ namespace EtcdHa.Commands;
 public sealed class InstallEtcdImageCommand : StepCommand
 {
     /// <summary>Seconds the pull may take.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int TimeoutSec { get; set; } = 600;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(600);
 
     private protected override string Activity => "Pulling the etcd image";
 
@@ -44,5 +45,5 @@ public sealed class InstallEtcdImageCommand : StepCommand
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new ImageStep(context, members) { Timeout = TimeSpan.FromSeconds(TimeoutSec) };
+        => new ImageStep(context, members) { Timeout = Timeout };
 }

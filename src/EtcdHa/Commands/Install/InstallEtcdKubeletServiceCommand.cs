@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -33,13 +34,13 @@ namespace EtcdHa.Commands;
 /// <code>New-EtcdTopology $members -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</code>
 /// <para>Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</para>
 /// </example>
-[Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true)]
+[Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdKubeletService))]
 public sealed class InstallEtcdKubeletServiceCommand : DisruptiveStepCommand
 {
     /// <summary>Seconds the kubelet has to come up.</summary>
-    [Parameter, ValidateRange(1, 600)]
-    public int TimeoutSec { get; set; } = 30;
+    [Parameter, Duration(1, 600)]
+    public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     private protected override string Activity => "Configuring the kubelet";
 
@@ -47,7 +48,7 @@ public sealed class InstallEtcdKubeletServiceCommand : DisruptiveStepCommand
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override OperationSettings Limits => base.Limits with { KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec) };
+    private protected override OperationSettings Limits => base.Limits with { KubeletTimeout = KubeletTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new KubeletStep(context, members);

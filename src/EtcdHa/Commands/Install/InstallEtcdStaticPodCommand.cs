@@ -26,7 +26,7 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Install-EtcdStaticPod -Generator Kubeadm</code>
 /// <para>Has kubeadm on each host write the manifest from the copied configuration.</para>
 /// </example>
-[Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true)]
+[Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdStaticPod))]
 public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
 {

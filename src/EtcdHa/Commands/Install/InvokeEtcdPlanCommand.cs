@@ -1,5 +1,6 @@
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -34,7 +35,7 @@ namespace EtcdHa.Commands;
 /// <code>(Import-EtcdPlan ./plan.json | Invoke-EtcdPlan).Details.Steps</code>
 /// <para>Shows every step with its outcome and duration.</para>
 /// </example>
-[Cmdlet(VerbsLifecycle.Invoke, "EtcdPlan", SupportsShouldProcess = true)]
+[Cmdlet(VerbsLifecycle.Invoke, "EtcdPlan", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
 {
@@ -52,12 +53,12 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     /// <summary>Seconds a kubelet has to come up after its restart.</summary>
-    [Parameter, ValidateRange(1, 600)]
-    public int TimeoutSec { get; set; } = 30;
+    [Parameter, Duration(1, 600)]
+    public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</summary>
     [Parameter]
@@ -118,8 +119,8 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
 
     private OperationSettings Limits => new()
     {
-        KubeletTimeout = TimeSpan.FromSeconds(TimeoutSec),
-        HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec),
+        KubeletTimeout = KubeletTimeout,
+        HealthTimeout = HealthTimeout,
         MayLoseQuorum = AllowQuorumLoss,
     };
 
@@ -135,6 +136,6 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         await cluster.RunAsync(
             cluster.ContextFor(_run!.On(plan.Topology, PlanDocument.Sha256(plan)), Limits),
-            context => new InstallProcedure(context, plan) { Options = new() { IsDryRun = _isWhatIf } }, asks: true, cancellationToken);
+            context => new InstallProcedure(context, plan) { Options = new() { IsDryRun = _isWhatIf } }, cancellationToken);
     }
 }

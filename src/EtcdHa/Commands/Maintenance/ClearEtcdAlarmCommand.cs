@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -24,7 +25,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Clear, "EtcdAlarm", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class ClearEtcdAlarmCommand : ProcedureCommand
+public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
 {
     /// <summary>Makes room in full databases first.</summary>
     [Parameter]
@@ -40,8 +41,8 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Clearing alarms";
 
@@ -49,7 +50,7 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits
-        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);

@@ -21,6 +21,9 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdDataComparison))]
 public sealed class CompareEtcdDataCommand : ClusterCommand
 {
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Activity => "Comparing the data";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 

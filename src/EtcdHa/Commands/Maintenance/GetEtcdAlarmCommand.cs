@@ -14,6 +14,9 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdAlarm))]
 public sealed class GetEtcdAlarmCommand : ClusterCommand
 {
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Activity => "Asking for alarms";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 

@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
@@ -11,7 +12,7 @@ namespace EtcdHa.Commands;
 /// <para>Limits of the alerts that etcd's project maintains (contrib/mixin): 150 ms to another member and back (PeerRoundTrip), 4 changes
 /// of the leader and 5 failed writes in 15 minutes, 95 % of the quota (DatabaseSize; see Optimize-EtcdDatabase). For writes that wait, and
 /// requests that took too long, there is none: they should not grow.</para>
-/// <para>What is counted is counted since etcd's start, and shown as the average of 15 minutes. -IntervalSec measures anew.</para>
+/// <para>What is counted is counted since etcd's start, and shown as the average of 15 minutes. -Interval measures anew.</para>
 /// </remarks>
 /// <example>
 /// <summary>Is anything above its limit?</summary>
@@ -20,7 +21,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>How fast are the disks now?</summary>
-/// <code>$topology | Measure-EtcdCluster -IntervalSec 10 | Where-Object Metric -eq LogSync</code>
+/// <code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq LogSync</code>
 /// <para>Of the next ten seconds, one row a member.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Measure, "EtcdCluster")]
@@ -28,8 +29,8 @@ namespace EtcdHa.Commands;
 public sealed class MeasureEtcdClusterCommand : ClusterCommand
 {
     /// <summary>Seconds to measure. Default: what was counted since etcd's start.</summary>
-    [Parameter, ValidateRange(0, 86400)]
-    public int IntervalSec { get; set; }
+    [Parameter, Duration(0, 86400)]
+    public TimeSpan Interval { get; set; }
 
     private protected override string Activity => "Reading metrics";
     private protected override StagingUse Staging => StagingUse.IfPresent;
@@ -37,7 +38,7 @@ public sealed class MeasureEtcdClusterCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdMeasurement> rows = await ClusterMeasurement.RunAsync(
-            cluster.Topology, cluster.Members, cluster.Hosts, TimeSpan.FromSeconds(IntervalSec), cluster.Events.HostFailed,
+            cluster.Topology, cluster.Members, cluster.Hosts, Interval, cluster.Events.HostFailed,
             TimeProvider.System, cancellationToken);
         cluster.Pipeline.WriteObjects(rows.Select(row => row with { StagingPath = cluster.StagingPath }));
     }

@@ -23,6 +23,9 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string? To { get; set; }
 
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Activity => "Moving the leadership";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);

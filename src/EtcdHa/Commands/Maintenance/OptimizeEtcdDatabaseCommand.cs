@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -46,16 +47,16 @@ public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
     public SwitchParameter Offline { get; set; }
 
     /// <summary>Seconds between two members, in which clients that were kept waiting catch up.</summary>
-    [Parameter, ValidateRange(0, 3600)]
-    public int PauseSec { get; set; } = 30;
+    [Parameter, Duration(0, 3600)]
+    public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Goes on also where the cluster stops answering meanwhile, such as one with a single member.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Defragmenting databases";
 
@@ -63,9 +64,9 @@ public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits
-        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new DefragmentProcedure(
         context, members,
-        new() { FreePercent = MinimumFreePercent, Free = MinimumFree, Pause = TimeSpan.FromSeconds(PauseSec), IsOffline = Offline });
+        new() { FreePercent = MinimumFreePercent, Free = MinimumFree, Pause = Pause, IsOffline = Offline });
 }

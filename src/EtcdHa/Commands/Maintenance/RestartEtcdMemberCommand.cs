@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -33,8 +34,8 @@ public sealed class RestartEtcdMemberCommand : ProcedureCommand
 
     /// <summary>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy
     /// again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Restarting members";
 
@@ -42,7 +43,7 @@ public sealed class RestartEtcdMemberCommand : ProcedureCommand
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits
-        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new RestartMembersProcedure(context, members);

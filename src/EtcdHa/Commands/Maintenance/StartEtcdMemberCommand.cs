@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -25,15 +26,15 @@ public sealed class StartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash
     /// back-off, the kubelet is restarted to clear it; that stops no container.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Starting members";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new StartMembersProcedure(context, members);

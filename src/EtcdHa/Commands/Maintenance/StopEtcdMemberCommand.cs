@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
@@ -30,8 +31,8 @@ public sealed class StopEtcdMemberCommand : ProcedureCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>Seconds the running cluster has to allow it.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Stopping members";
 
@@ -47,7 +48,7 @@ public sealed class StopEtcdMemberCommand : ProcedureCommand
     }
 
     private protected override OperationSettings Limits
-        => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec), MayLoseQuorum = AllowQuorumLoss };
+        => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new StopMembersProcedure(context, members);

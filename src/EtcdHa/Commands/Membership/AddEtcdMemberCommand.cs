@@ -2,6 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
+using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
@@ -22,30 +23,36 @@ namespace EtcdHa.Commands;
 /// <code>'infra3=10.0.0.9', 'infra4=10.0.0.10' | ForEach-Object { $topology = ($topology | Add-EtcdMember $_).Topology }</code>
 /// <para>One after the other; each asks first, and ends when the member votes.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
+    DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class AddEtcdMemberCommand : MembershipCommand
 {
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
-    [TopologyTransformation]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true, RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The new member: name=address, or what New-EtcdMember makes.</summary>
-    [Parameter(Mandatory = true, Position = 0), ValidateNotNull]
+    [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
+    [ValidateNotNull]
     [MadeBy(typeof(NewEtcdMemberCommand))]
     public EtcdMember NewMember { get; set; } = null!;
 
     /// <summary>Seconds the new member has to get the cluster's data.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int CatchUpTimeoutSec { get; set; } = 600;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
+
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     private protected override string Activity => "Adding a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.AddMember, members);
 
-    private protected override bool AllowsSomeMembers => false;
-
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new AddMemberProcedure(context, NewMember) { Install = Install, CatchUpTimeout = TimeSpan.FromSeconds(CatchUpTimeoutSec) };
+        => new AddMemberProcedure(context, NewMember) { Install = Install, CatchUpTimeout = CatchUpTimeout };
 }

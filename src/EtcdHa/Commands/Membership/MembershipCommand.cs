@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
@@ -11,10 +12,10 @@ public abstract class MembershipCommand : ProcedureCommand
     public EtcdStaleData StaleData { get; set; }
 
     /// <summary>Seconds the running cluster has to allow each change, and to serve again after it.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected EtcdPlanSettings Install => new() { StaleData = StaleData };
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 }

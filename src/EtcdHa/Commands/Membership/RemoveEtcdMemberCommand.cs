@@ -1,3 +1,5 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
@@ -35,7 +37,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class RemoveEtcdMemberCommand : MembershipCommand
+public sealed class RemoveEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>ID, in hex, of a member that the topology does not have.</summary>
     [Parameter, ValidateNotNullOrEmpty]
@@ -45,6 +47,12 @@ public sealed class RemoveEtcdMemberCommand : MembershipCommand
     /// be rolled back afterwards.</summary>
     [Parameter]
     public SwitchParameter FinishUpgrade { get; set; }
+
+    /// <summary>How long to wait for the cluster to allow the removal, and to become healthy after it.</summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override string Activity => "Removing a member";
 

@@ -47,8 +47,8 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     public EtcdSshTarget? SshTarget { get; set; }
 
     /// <summary>Seconds the member has to get the cluster's data.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int CatchUpTimeoutSec { get; set; } = 600;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
     /// <summary>Saves no snapshot of the others' data first.</summary>
     [Parameter]
@@ -71,6 +71,6 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
             SshTarget = SshTarget,
             SkipSnapshot = SkipSnapshot,
             Install = Install,
-            CatchUpTimeout = TimeSpan.FromSeconds(CatchUpTimeoutSec),
+            CatchUpTimeout = CatchUpTimeout,
         };
 }

@@ -7,14 +7,14 @@ namespace EtcdHa.Commands;
 /// <summary>Shows what could bring a cluster back that has lost members or its quorum, and what each way loses, the best first.</summary>
 /// <remarks>
 /// <para>A host that only needs its power or its kubelet back loses nothing, and comes before all else; then what the members still have on
-/// their hosts, and the snapshots of -SnapshotPath. Command has what to run;
+/// their hosts, and the snapshots of -BackupPath. Command has what to run;
 /// members that Stop-EtcdMember stopped need Start-EtcdMember instead. Nothing is changed.</para>
 /// <para>Revision, Raft index and term are read from each database, whether or not its etcd runs, and the newest comes first. A snapshot of
 /// members at other addresses comes last, as no way.</para>
 /// </remarks>
 /// <example>
 /// <summary>The quorum is lost</summary>
-/// <code>$topology | Get-EtcdRecoveryOption -SnapshotPath ./backups</code>
+/// <code>$topology | Get-EtcdRecoveryOption -BackupPath ./backups</code>
 /// <para>One row a way.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdRecoveryOption")]
@@ -25,14 +25,17 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
     /// <summary>Snapshots, or folders with some; wildcards are allowed. Files that are none are passed over.</summary>
     [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
-    public string[] SnapshotPath { get; set; } = [];
+    public string[] BackupPath { get; set; } = [];
+
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     private protected override string Activity => "Looking for what is left";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Collect() => _files =
     [
-        .. SnapshotPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))
+        .. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))
             .SelectMany(path => Directory.Exists(path) ? Directory.GetFiles(path) : [path]),
     ];
 

@@ -28,7 +28,7 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>All hosts were lost and set up anew</summary>
-/// <code>$topology | Restore-EtcdCluster -Snapshot ./prod-2026-12-23.db -ClusterName prod</code>
+/// <code>$topology | Restore-EtcdCluster -SnapshotPath ./prod-2026-12-23.db -ClusterName prod</code>
 /// <para>Asks once more, and ends when all members serve what the snapshot has.</para>
 /// </example>
 /// <example>
@@ -40,16 +40,22 @@ namespace EtcdHa.Commands;
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfSnapshot)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class RestoreEtcdClusterCommand : ProcedureCommand
+public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 {
     private const string OfSnapshot = "Snapshot";
+    private const string OfBackup = "Backup";
     private const string OfMember = "FromMember";
 
     private string? _snapshotPath;
 
     /// <summary>The snapshot, a file on this machine.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), Alias("SnapshotPath"), ValidateNotNullOrEmpty]
-    public string Snapshot { get; set; } = "";
+    [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
+    public string SnapshotPath { get; set; } = "";
+
+    /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Without -Topology, the command uses the topology that
+    /// was saved with the backup.</summary>
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfBackup), ValidateNotNull]
+    public EtcdBackup? Backup { get; set; }
 
     /// <summary>The member whose data is taken for all.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfMember), ValidateNotNullOrEmpty]
@@ -59,25 +65,31 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// <summary>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by
     /// commas.</summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
-    public string ClusterName { get; set; } = "";
+    [ArgumentCompleter(typeof(ClusterNameCompleter))]
+    public string[] ClusterName { get; set; } = [];
 
     /// <summary>Members whose hosts are gone for good. Less than half may be.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string[] LostMember { get; set; } = [];
 
-    /// <summary>Takes also a file without its seal, such as a copied member/snap/db, and one of members at other addresses, with their
-    /// staging folder.</summary>
-    [Parameter(ParameterSetName = OfSnapshot)]
-    public SwitchParameter AllowUnproven { get; set; }
+    /// <summary>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's
+    /// --skip-hash-check. A damaged file is still refused.</summary>
+    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    public SwitchParameter SkipHashCheck { get; set; }
+
+    /// <summary>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging
+    /// folder that belongs to another cluster.</summary>
+    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    public SwitchParameter AllowForeignSnapshot { get; set; }
 
     /// <summary>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</summary>
     [Parameter]
     public SwitchParameter AllowOldRevision { get; set; }
 
     /// <summary>Seconds the restored cluster has to become healthy, and each API server has to restart.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int HealthTimeoutSec { get; set; } = 120;
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     private protected override string Activity => "Restoring the cluster";
 
@@ -88,20 +100,26 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()
-        => _snapshotPath = Snapshot.Length > 0 ? FilePaths.Existing(this, Snapshot, literal: true)[0] : null;
+    {
+        string path = Backup?.Path ?? SnapshotPath;
+        string? file = path.Length > 0 ? FilePaths.Existing(this, path, literal: true)[0] : null;
+        _snapshotPath = _snapshotPath is null || _snapshotPath == file
+            ? file
+            : throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _snapshotPath, file);
+    }
 
-    private protected override bool AllowsSomeMembers => false;
-
-    private protected override OperationSettings Limits => new() { HealthTimeout = TimeSpan.FromSeconds(HealthTimeoutSec) };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RestoreProcedure(
         context,
-        new(ClusterName)
+        // A cluster without a name is shown as its member names with commas, which PowerShell reads as an array.
+        new(string.Join(',', ClusterName))
         {
             SnapshotPath = _snapshotPath,
             Survivor = FromMember,
             LostMembers = LostMember,
-            MayBeUnverified = AllowUnproven,
+            SkipsHashCheck = SkipHashCheck,
+            MayBeForeign = AllowForeignSnapshot,
             MayKeepRevision = AllowOldRevision,
         });
 }

@@ -17,22 +17,22 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>IDs of a staging folder's cluster</summary>
-/// <code>Get-EtcdTopology</code>
+/// <code>Get-EtcdMemberIdentity</code>
 /// <para>One row a member of the cluster that ./etcd-staging belongs to.</para>
 /// </example>
 /// <example>
 /// <summary>Go on with a cluster when only its staging folder is left</summary>
-/// <code>Get-EtcdTopology -StagingPath ./etcd-staging | Test-EtcdClusterHealth</code>
+/// <code>Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Test-EtcdClusterHealth</code>
 /// <para>The health of every member.</para>
 /// </example>
 /// <example>
 /// <summary>IDs of a topology file</summary>
-/// <code>Get-EtcdTopology -Path ./etcd.yaml | Select-Object Member, MemberId, ClusterId</code>
+/// <code>Get-EtcdMemberIdentity -Path ./etcd.yaml | Select-Object Member, MemberId, ClusterId</code>
 /// <para>Reads and checks the file.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdTopology", DefaultParameterSetName = OfStaging)]
+[Cmdlet(VerbsCommon.Get, "EtcdMemberIdentity", DefaultParameterSetName = OfStaging)]
 [OutputType(typeof(EtcdMemberIdentity))]
-public sealed class GetEtcdTopologyCommand : PSCmdlet
+public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
 {
     private const string OfStaging = "Staging";
     private const string OfTopology = "Topology";

@@ -225,11 +225,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdHostKeyPolicy? HostKeyPolicy { get; set; }
 
     /// <summary>Time allowed to connect and log in, such as 10s, on hosts whose target names none. Default: 30 seconds.</summary>
-    [Parameter(DontShow = true), DurationTransformation(BareIsSeconds = true), PSDefaultValue(Help = "30s")]
+    [Parameter(DontShow = true), Duration, PSDefaultValue(Help = "30s")]
     public TimeSpan? ConnectTimeout { get; set; }
 
     /// <summary>Time allowed for one command on a host, such as 2m. Default: each step's own limit.</summary>
-    [Parameter(DontShow = true), DurationTransformation(BareIsSeconds = true)]
+    [Parameter(DontShow = true), Duration]
     public TimeSpan? CommandTimeout { get; set; }
 
     /// <summary>How commands become root. Auto: root needs nothing, others use sudo -n, and the sudo password if one is given and sudo asks

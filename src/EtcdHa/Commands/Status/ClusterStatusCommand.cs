@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Completion;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -28,8 +29,8 @@ public abstract class ClusterStatusCommand : SshCommand
     public SwitchParameter ThroughSsh { get; set; }
 
     /// <summary>Seconds a cluster has to answer. A member has two fifths of it.</summary>
-    [Parameter, ValidateRange(1, 3600)]
-    public int TimeoutSec { get; set; } = 10;
+    [Parameter, Duration(1, 3600)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How many clusters are asked at the same time.</summary>
     [Parameter, ValidateRange(1, 1024)]
@@ -63,7 +64,7 @@ public abstract class ClusterStatusCommand : SshCommand
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.Through(hops => SshParameters.Connector(pipeline, hops));
         ClusterStatusReader ReaderOf(EtcdTopology topology) => new(
-            ssh, ThroughSsh || topology.ThroughSsh, Targets, backups, TimeSpan.FromSeconds(TimeoutSec), TimeProvider.System);
+            ssh, ThroughSsh || topology.ThroughSsh, Targets, backups, Timeout, TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Asking clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
             async (cluster, _, token) => tell(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),

@@ -5,6 +5,7 @@ using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
+using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
@@ -35,15 +36,15 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Which certificates end in the next ninety days</summary>
-/// <code>$file = Get-EtcdTopology -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file
+/// <code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file
 /// -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</code>
 /// <para>The JSON as objects.</para>
 /// </example>
-[Cmdlet(VerbsData.Export, "EtcdReport", SupportsShouldProcess = true, DefaultParameterSetName = OfCluster)]
+[Cmdlet(VerbsData.Export, "EtcdReport", SupportsShouldProcess = true,
+    DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(FileInfo))]
 public sealed class ExportEtcdReportCommand : PlanCommand
 {
-    private const string OfCluster = "Cluster";
     private const string OfRun = "Run";
 
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
@@ -55,12 +56,18 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     private EtcdTopology? _topology;
 
     /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
-    [TopologyTransformation]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
+    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = OfRun)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The file, taken literally. For both forms, the name that .html and .json are put to.</summary>
-    [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = OfRun)]
+    [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
     /// <summary>The form: Html, Json or Both. Auto: by the file's name, Json for .json, else Html.</summary>
@@ -94,6 +101,9 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// <summary>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
     public EtcdOperation? Run { get; set; }
+
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     private protected override string Activity => "Looking at hosts";
     private protected override StagingUse Staging => StagingUse.IfPresent;

@@ -18,7 +18,7 @@ namespace EtcdHa.Commands;
 /// <para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no other
 /// login is made unless -ThroughSsh is given or the topology sets throughSsh.
 /// That is also the way to ask a cluster whose client certificate is not here, as after
-/// Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an
+/// Import-EtcdCluster. A cluster that hangs is Unknown after -Timeout, and holds up no other. A topology that cannot be read is an
 /// error, and no row: -ErrorVariable tells a script.</para>
 /// </remarks>
 /// <example>

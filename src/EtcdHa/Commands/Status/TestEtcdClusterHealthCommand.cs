@@ -24,10 +24,10 @@ namespace EtcdHa.Commands;
 /// <para>The healthcheck-client certificate of the staging folder is used, with -Client ApiServer the API servers' one, or the files named.
 /// With -ThroughSsh the client port is reached through each host's SSH connection, for workstations that port 2379 is closed to; with -From
 /// every member is reached from one host, such as a control plane's, so that its way to the members is tested. No port opens on the
-/// workstation for it. Logging in counts towards -CommandTimeoutSec; with -Wait a login that takes longer goes on into the next
+/// workstation for it. Logging in counts towards -CommandTimeout; with -Wait a login that takes longer goes on into the next
 /// round.</para>
 /// <para>A member that runs in another cluster than the topology founds gets a warning that says what that means: a data directory of an
-/// older cluster, or members that were removed since. It is told by the cluster IDs, which Get-EtcdTopology shows, and does not make an
+/// older cluster, or members that were removed since. It is told by the cluster IDs, which Get-EtcdMemberIdentity shows, and does not make an
 /// endpoint unhealthy. etcd answers no client before its cluster has a leader, so that one stray member of a larger old cluster is a row
 /// without IDs.</para>
 /// <para>A learner is a member without a vote that still catches up. It is healthy while it follows a leader; the column Role tells how far
@@ -41,7 +41,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Wait for a cluster that is starting</summary>
-/// <code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -TimeoutSec 300 -ThroughSsh</code>
+/// <code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300 -ThroughSsh</code>
 /// <para>Waits until all are healthy, through SSH.</para>
 /// </example>
 /// <example>
@@ -65,22 +65,23 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private const string Activity = "Waiting for a healthy etcd cluster";
 
     private (string? Ca, string? Certificate, string? Key) _files;
+    private bool _waits;
 
     /// <summary>Gives one Boolean instead of rows.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Asks again until every endpoint is healthy or -TimeoutSec is over.</summary>
+    /// <summary>Asks again until every endpoint is healthy or -Timeout is over.</summary>
     [Parameter]
     public SwitchParameter Wait { get; set; }
 
-    /// <summary>Seconds that -Wait waits.</summary>
-    [Parameter, ValidateRange(1, 86400)]
-    public int TimeoutSec { get; set; } = 120;
+    /// <summary>How long to wait for all members to become healthy. This parameter implies -Wait.</summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>Seconds one endpoint has to answer, connecting and logging in over SSH included.</summary>
-    [Parameter, ValidateRange(1, 3600)]
-    public int CommandTimeoutSec { get; set; } = 5;
+    [Parameter, Duration(1, 3600)]
+    public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</summary>
     [Parameter]
@@ -110,6 +111,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
 
     private protected override void Begin()
     {
+        _waits = Wait || MyInvocation.BoundParameters.ContainsKey(nameof(Timeout));
         this.Require(null, () =>
         {
             if (MyInvocation.BoundParameters.ContainsKey(nameof(Client)) && (CertificatePath ?? KeyPath) is { } named)
@@ -145,7 +147,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
                 async () => [.. EtcdStatus.Compare(await Task.WhenAll(members.Select(CheckAsync)))],
                 row => row.Healthy,
-                TimeSpan.FromSeconds(Wait ? TimeoutSec : 0),
+                _waits ? Timeout : TimeSpan.Zero,
                 async (now, waited) => ShowProgress(pipeline, now, waited),
                 TimeProvider.System,
                 cancellationToken);
@@ -164,7 +166,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         HealthProbe ProbeOf(EtcdTopology topology) => ThroughSsh || topology.ThroughSsh || From is not null ? tunneled : direct;
 
         async Task<EtcdEndpointHealth> CheckAsync(MemberWork work) => await ProbeOf(work.Topology).CheckAsync(
-            work.Topology, work.Member, new(credentials[work.StagingPath], TimeSpan.FromSeconds(CommandTimeoutSec)), cancellationToken)
+            work.Topology, work.Member, new(credentials[work.StagingPath], CommandTimeout), cancellationToken)
             with
         { StagingPath = work.StagingPath };
     }
@@ -223,11 +225,12 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
 
         pipeline.WriteObjects(rows);
-        if (Wait && !isHealthy)
+        if (_waits && !isHealthy)
         {
             string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
             pipeline.WriteError(ErrorRecords.From(
-                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, TimeoutSec, reasons) { Subject = rows[0].Topology }, null));
+                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology },
+                null));
         }
     }
 
@@ -237,8 +240,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         pipeline.WriteProgress(new ProgressRecord(
             ActivityId, Activity, $"{rows.Count(r => r.Healthy)} of {rows.Count} healthy; {waitsFor.Member}: {waitsFor.Error}")
         {
-            PercentComplete = (int)Math.Min(100, 100 * waited.TotalSeconds / TimeoutSec),
-            SecondsRemaining = Math.Max(0, TimeoutSec - (int)waited.TotalSeconds),
+            PercentComplete = (int)Math.Min(100, 100 * (waited / Timeout)),
+            SecondsRemaining = Math.Max(0, (int)(Timeout - waited).TotalSeconds),
         });
     }
 

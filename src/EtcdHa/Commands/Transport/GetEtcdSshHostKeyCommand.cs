@@ -38,7 +38,7 @@ namespace EtcdHa.Commands;
 /// <code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Where-Object Type -EQ ssh-ed25519 | Select-Object -ExpandProperty KnownHostsLine</code>
 /// <para>Prints the line to add to known_hosts once the fingerprint was compared.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdSshHostKey")]
+[Cmdlet(VerbsCommon.Get, "EtcdSshHostKey", DefaultParameterSetName = OfCluster)]
 [OutputType(typeof(EtcdSshHostKey))]
 public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
 {
@@ -56,7 +56,8 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     public EtcdSshTarget[] SshTarget { get; set; } = [];
 
     /// <summary>The topology: the hosts of all its members.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfCluster), ValidateNotNull]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfCluster)]
+    [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>How many hosts are asked at the same time.</summary>

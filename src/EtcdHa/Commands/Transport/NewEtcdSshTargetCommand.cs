@@ -99,11 +99,11 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
 
     /// <summary>Time allowed to connect and log in, such as 10s or 00:00:10. Default: the topology's, else the SSH configuration's, else 30
     /// seconds.</summary>
-    [Parameter, DurationTransformation(BareIsSeconds = true), PSDefaultValue(Help = "30s")]
+    [Parameter, Duration, PSDefaultValue(Help = "30s")]
     public TimeSpan? ConnectTimeout { get; set; }
 
     /// <summary>Time allowed for one command on the host, such as 2m. Default: each step's own limit.</summary>
-    [Parameter, DurationTransformation(BareIsSeconds = true)]
+    [Parameter, Duration]
     public TimeSpan? CommandTimeout { get; set; }
 
     /// <summary>How commands become root. Auto: root needs nothing, others use sudo -n, and the sudo password if one is given and sudo asks

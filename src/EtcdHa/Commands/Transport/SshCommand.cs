@@ -13,7 +13,6 @@ public abstract class SshCommand : MemberCommand
 {
     private SshTargetResolver? _targets;
     private SshConnectionLease? _connections;
-    private bool _mayWrite;
 
     /// <summary>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host,
     /// and given to sudo when it asks. Jump hosts do not get it.</summary>
@@ -28,6 +27,9 @@ public abstract class SshCommand : MemberCommand
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
+    /// <summary>Whether the cmdlet must write nothing: it only reads, or -WhatIf is set.</summary>
+    private protected bool IsDryRun { get; private set; }
+
     /// <summary>Decides how a host is reached.</summary>
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
@@ -36,7 +38,7 @@ public abstract class SshCommand : MemberCommand
     protected sealed override void BeginProcessing()
     {
         _connections = RunspaceConnections.Take();
-        _mayWrite = MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") && !IsWhatIf;
+        IsDryRun = !MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") || IsWhatIf;
         Begin();
     }
 
@@ -59,7 +61,7 @@ public abstract class SshCommand : MemberCommand
     /// <summary>Passes the cluster guard, if the cmdlet changes hosts.</summary>
     private protected virtual Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => ChangeOf(cluster.Members) is { } request
-            ? cluster.GuardAsync(request, _mayWrite ? ThisRun : null, cancellationToken)
+            ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)
             : Task.CompletedTask;
 
     /// <summary>Connects to hosts, or uses the connection that an earlier cmdlet of the pipeline opened. One connector a command: it asks

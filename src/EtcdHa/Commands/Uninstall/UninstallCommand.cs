@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
@@ -6,8 +7,8 @@ namespace EtcdHa.Commands;
 public abstract class UninstallCommand : ProcedureCommand
 {
     /// <summary>Seconds etcd has to end once its manifest is gone.</summary>
-    [Parameter, ValidateRange(1, 3600)]
-    public int TimeoutSec { get; set; } = 90;
+    [Parameter, Duration(1, 3600)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(90);
 
     /// <summary>Goes on also where a running cluster stops answering by it that is to stay.</summary>
     [Parameter]
@@ -18,8 +19,8 @@ public abstract class UninstallCommand : ProcedureCommand
 
     private protected sealed override OperationSettings Limits => new()
     {
-        HealthTimeout = TimeSpan.FromSeconds(TimeoutSec),
-        StopTimeout = TimeSpan.FromSeconds(TimeoutSec),
+        HealthTimeout = Timeout,
+        StopTimeout = Timeout,
         MayLoseQuorum = AllowQuorumLoss,
     };
 }

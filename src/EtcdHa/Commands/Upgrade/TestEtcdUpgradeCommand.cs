@@ -12,17 +12,17 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>See the way to a new minor</summary>
-/// <code>$topology | Test-EtcdUpdate -EtcdVersion 3.6.11</code>
+/// <code>$topology | Test-EtcdUpgrade -EtcdVersion 3.6.11</code>
 /// <para>Names the patches that all members need first.</para>
 /// </example>
 /// <example>
 /// <summary>Is the etcd of a Kubernetes version within reach?</summary>
-/// <code>$topology | Test-EtcdUpdate -KubernetesVersion v1.36.3 -Quiet</code>
+/// <code>$topology | Test-EtcdUpgrade -KubernetesVersion v1.36.3 -Quiet</code>
 /// <para>True when no gate is shut.</para>
 /// </example>
-[Cmdlet(VerbsDiagnostic.Test, "EtcdUpdate", DefaultParameterSetName = OfKubernetes)]
+[Cmdlet(VerbsDiagnostic.Test, "EtcdUpgrade", DefaultParameterSetName = OfKubernetes)]
 [OutputType(typeof(EtcdUpdateCheck), typeof(bool))]
-public sealed class TestEtcdUpdateCommand : ClusterCommand
+public sealed class TestEtcdUpgradeCommand : ClusterCommand
 {
     /// <summary>What a version, or an image tag that begins with one, looks like.</summary>
     internal const string VersionPattern = @"^v?\d+\.\d+\.\d+([._-][\w.-]*)?$";
@@ -51,12 +51,14 @@ public sealed class TestEtcdUpdateCommand : ClusterCommand
     [Parameter]
     public SwitchParameter Quiet { get; set; }
 
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Activity => "Looking at the cluster";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        RequireAllMembers(cluster.Topology, cluster.Members);
         EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Topology.Members, cancellationToken);
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = Downgrade };

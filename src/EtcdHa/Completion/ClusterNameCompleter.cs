@@ -1,0 +1,11 @@
+using System.Collections;
+using System.Management.Automation.Language;
+
+namespace EtcdHa.Completion;
+
+/// <summary>Completes the name of the cluster that the command line refers to.</summary>
+public sealed class ClusterNameCompleter : ValueCompleter
+{
+    private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
+        => MemberCompleter.Topologies(bound, command).Select(topology => (topology.ToString(), topology.Path ?? topology.ToString()));
+}

@@ -1,0 +1,30 @@
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Completion;
+
+/// <summary>Marks a timeout or a pause. The parameter takes a <see cref="TimeSpan"/>, a duration such as <c>90s</c> or <c>5m</c>, or a
+/// number of seconds.</summary>
+/// <param name="minimumSeconds">The shortest allowed duration.</param>
+/// <param name="maximumSeconds">The longest allowed duration.</param>
+[AttributeUsage(AttributeTargets.Property)]
+public sealed class DurationAttribute(int minimumSeconds, int maximumSeconds) : DurationTransformationAttribute
+{
+    private readonly bool _checksRange = true;
+
+    /// <summary>Accepts any duration, for a parameter that the topology rules validate.</summary>
+    public DurationAttribute() : this(0, 0) => _checksRange = false;
+
+    private protected override bool BareIsSeconds => true;
+
+    /// <summary>Converts the argument to a <see cref="TimeSpan"/> and checks its range.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">The argument is not a duration, or is out of range.</exception>
+    public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
+    {
+        object? converted = base.Transform(engineIntrinsics, inputData);
+        (TimeSpan minimum, TimeSpan maximum) = (TimeSpan.FromSeconds(minimumSeconds), TimeSpan.FromSeconds(maximumSeconds));
+        return _checksRange && converted.Unwrapped() is TimeSpan time && (time < minimum || time > maximum)
+            ? throw new ArgumentTransformationMetadataException(
+                $"The duration must be between {GoDuration.Format(minimum)} and {GoDuration.Format(maximum)}.")
+            : converted;
+    }
+}
