@@ -62,4 +62,4 @@ $pods = $certificates | Install-EtcdStaticPod
 Write-Step '6. Install the static pod manifests' $pods
 
 Write-Host '7. Wait until the cluster is healthy'
-$pods | Test-EtcdClusterHealth -Wait -TimeoutSec $TimeoutSec
+$pods | Test-EtcdClusterHealth -Wait -Timeout $TimeoutSec

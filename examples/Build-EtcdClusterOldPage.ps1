@@ -55,6 +55,6 @@ if ($wrong) {
 # The manifests, and the cluster's health in the page's words.
 $pods = $certificates | Install-EtcdStaticPod
 $pods | Out-Host
-$health = $pods | Test-EtcdClusterHealth -Wait -TimeoutSec $TimeoutSec | Format-EtcdHealth -Style V2
+$health = $pods | Test-EtcdClusterHealth -Wait -Timeout $TimeoutSec | Format-EtcdHealth -Style V2
 $health.Lines
 exit $health.ExitCode

@@ -57,8 +57,8 @@ Describe 'Arguments' {
 
     It 'a topology is also the path of its file' {
         $topology | Export-EtcdTopology ./etcd.yaml
-        (Get-EtcdTopology ./etcd.yaml).Member.Name | Should -Be 'infra0', 'infra1', 'infra2'
-        (Get-Item ./etcd.yaml | Get-EtcdTopology).Member.Name | Should -Be 'infra0', 'infra1', 'infra2'
+        (Get-EtcdMemberIdentity ./etcd.yaml).Member.Name | Should -Be 'infra0', 'infra1', 'infra2'
+        (Get-Item ./etcd.yaml | Get-EtcdMemberIdentity).Member.Name | Should -Be 'infra0', 'infra1', 'infra2'
     }
 
     It 'the staging folder lies beside the file' {
@@ -69,7 +69,7 @@ Describe 'Arguments' {
 
     It 'B45: a topology that came out of Export-Clixml is refused with what to do' {
         $topology | Export-Clixml topology.xml
-        $error1 = { Import-Clixml topology.xml | Get-EtcdTopology -ErrorAction Stop } | Should -Throw -PassThru
+        $error1 = { Import-Clixml topology.xml | Get-EtcdMemberIdentity -ErrorAction Stop } | Should -Throw -PassThru
         "$error1" | Should -Match 'Export-EtcdTopology'
     }
 }
@@ -109,8 +109,8 @@ Describe 'Completion' {
 
 Describe 'Objects' {
     It 'rows are found by a member''s name' {
-        $topology | Get-EtcdTopology | Where-Object Member -EQ infra1 | Should -HaveCount 1
-        $topology | Get-EtcdTopology | Where-Object Member -EQ INFRA9 | Should -BeNullOrEmpty
+        $topology | Get-EtcdMemberIdentity | Where-Object Member -EQ infra1 | Should -HaveCount 1
+        $topology | Get-EtcdMemberIdentity | Where-Object Member -EQ INFRA9 | Should -BeNullOrEmpty
     }
 
     It 'lists are texts in CSV' {
@@ -126,7 +126,7 @@ Describe 'Objects' {
         $found.HasCaKey | Should -Be $true, $false
         $found.HasMemberKeys | Should -Be $false, $false
         $found[0].NotAfter | Should -BeGreaterThan ([datetimeoffset]::UtcNow.AddDays(360))
-        "$(($found[0] | Get-EtcdTopology).Member)" | Should -Be 'infra0 infra1 infra2'
+        "$(($found[0] | Get-EtcdMemberIdentity).Member)" | Should -Be 'infra0 infra1 infra2'
         { Get-EtcdStaging / -ErrorAction Stop } | Should -Throw -ErrorId 'StagingTopologyMissing,*'
     }
 
@@ -140,7 +140,7 @@ Describe 'Objects' {
         $shown = Import-Clixml topology.xml | Out-String
         $shown | Should -Match 'KubernetesVersion +: v1\.36\.3'
         $shown | Should -Match 'Members +: .*infra0.*infra1'
-        $topology | Get-EtcdTopology | Export-Clixml rows.xml
+        $topology | Get-EtcdMemberIdentity | Export-Clixml rows.xml
         Import-Clixml rows.xml | Out-String | Should -Match 'infra0 +[0-9a-f]+ '
     }
 

@@ -8,7 +8,7 @@ BeforeAll {
     if (Test-InsideLab) {
         Invoke-Lab reset
         $staging = Join-Path ([IO.Path]::GetTempPath()) "etcdha-conformance-$PID"
-        $run = New-LabTopology | Install-EtcdCluster -StagingPath $staging -Force -WarningAction SilentlyContinue
+        $run = New-LabTopology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -WarningAction SilentlyContinue
         $topology = $run.Topology
         $first = $topology.Members[0].Name
     }

@@ -5,18 +5,18 @@ BeforeDiscovery {
     Import-Module EtcdHa
     # Left out: what needs more than a lab has, somebody who answers, or ends what the others use.
     $leftOut = '10\.0\.0\.10|registry\.example|crio\.sock', # a control plane, a registry, CRI-O
-        '(Test|Update)-EtcdExternalConfig|-Pass Trust', # a topology that lists a control plane
+        '(Test|Update)-EtcdExternalConfig|-Phase Trust', # a topology that lists a control plane
         '-ExcludeCaKey|-KubeletSetting', # the first build of another cluster
         ':2222|lab_ssh_config|/etcd -Host|EtcdCluster ubuntu', # an sshd, a configuration and a key of their own
         'Get-Credential|Restart-Computer|signed|openssl', # a person, a CA elsewhere
         'safe\.(crt|key)', # somebody who keeps backups
         'old\.yaml|clusters/|-Generator Kubeadm|EtcdImage -From|Flags115', # other clusters, a kubeadm, an old kubelet
         'Restore-EtcdCluster|-SnapshotPath', # a cluster that has lost its quorum
-        'Copy-EtcdSnapshot', # hosts that have taken backups
+        'Copy-EtcdBackup', # hosts that have taken backups
         '(Add|Move|Remove|Rename|Repair)-EtcdMember', # other members than the rest goes on with
         'Stop-EtcdMember', # a member that the rest needs
         'Authority -Undo', # a rotation that has not come to its end
-        'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Undo-EtcdUpdate', # a newer etcd than Debian's, an update that has not come to its end
+        'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster -Undo', # a newer etcd than Debian's, an update that has not come to its end
         'Uninstall-EtcdCluster$|Uninstall-EtcdMember -Member infra2$|Remove-EtcdStaging' -join '|'
     $examples = (Get-Command -Module EtcdHa | ForEach-Object { (Get-Help $_.Name -Full).Examples.Example.Code }) -replace '\s+', ' ' -notmatch $leftOut |
         ForEach-Object { @{ Code = $_ } }

@@ -148,7 +148,7 @@ Describe 'The documented procedure' {
             $plan = $topology | Get-EtcdPlan -StagingPath $staging
             $plan.IsEmpty | Should -BeTrue
             ($plan | Out-String).Trim() | Should -BeLike 'No changes*'
-            $run = $topology | Install-EtcdCluster -StagingPath $staging -Force
+            $run = $topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false
             $run.Outcome | Should -Be 'Unchanged'
         }
 
@@ -188,10 +188,10 @@ Describe 'The documented procedure' {
             $plan.Step | Should -HaveCount 1
             $plan.Step[0].Target | Should -Be '/etc/kubernetes/pki/etcd/peer.key'
             $plan.Step[0].Member.Name | Should -Be $third
-            $run = $topology | Install-EtcdCluster -StagingPath $staging -Force -WarningAction SilentlyContinue
+            $run = $topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -WarningAction SilentlyContinue
             $run.Outcome | Should -Be 'Completed'
             ($topology | Get-EtcdPlan -StagingPath $staging).IsEmpty | Should -BeTrue
-            ($topology | Get-EtcdRun -Newest 1).Member.Name | Should -Contain $third
+            ($topology | Get-EtcdRunJournal -Newest 1).Member.Name | Should -Contain $third
         }
     }
 
@@ -216,7 +216,7 @@ Describe 'The documented procedure' {
 
         It 'is whole again when the host is back' {
             Invoke-Lab on $third
-            ($topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -TimeoutSec 90).Healthy | Should -Be $true, $true, $true
+            ($topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -Timeout 90).Healthy | Should -Be $true, $true, $true
         }
     }
 

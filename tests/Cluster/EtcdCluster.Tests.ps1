@@ -20,7 +20,7 @@ param(
 
 BeforeDiscovery {
     Import-Module EtcdHa
-    $members = (Get-EtcdTopology $Topology -WarningAction SilentlyContinue).Member.Name
+    $members = (Get-EtcdMemberIdentity $Topology -WarningAction SilentlyContinue).Member.Name
 }
 
 BeforeAll {

@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// secret. The error of a failed run has it in <see cref="EtcdHaException.Operation"/>.</summary>
 public sealed record EtcdOperation
 {
-    /// <summary>Identifies the run in the journals (Get-EtcdRun).</summary>
+    /// <summary>Identifies the run in the journals (Get-EtcdRunJournal).</summary>
     public required string RunId { get; init; }
 
     /// <summary>The cmdlet that ran.</summary>

@@ -54,7 +54,7 @@ internal static class RunningCluster
         using LabCluster cluster = new(bench);
         await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
         string drill = $"{cluster.Topology} | Backup-EtcdCluster {cluster.Folder}/backups";
-        string boot = $"{drill} | Test-EtcdSnapshot -Boot -Live {cluster.Folder}/etcd.yaml";
+        string boot = $"{drill} | Test-EtcdSnapshot -Boot -Topology {cluster.Folder}/etcd.yaml";
         await cluster.RivalAsync("fill", "20");
         List<double>[] took = await Rounds.TakeAsync(5, () => bench.Warm.RunAsync(drill), () => bench.Warm.RunAsync(boot));
         yield return new("backup of 20 MB, proven by the members", took[0]) { Target = 3000 };

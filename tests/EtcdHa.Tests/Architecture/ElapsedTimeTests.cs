@@ -27,7 +27,7 @@ public sealed partial class ElapsedTimeTests
     [InlineData("Assert.True(DateTime.UtcNow - start < limit);")]
     [InlineData("Assert.InRange(row.Took, TimeSpan.Zero, limit);")]
     [InlineData("Assert.True(row.Took < limit);")]
-    [InlineData("Run(\"Measure-Command { Get-EtcdTopology }\");")]
+    [InlineData("Run(\"Measure-Command { Get-EtcdMemberIdentity }\");")]
     public void A_measurement_is_recognized(string line) => Assert.Matches(Measurement(), line);
 
     [GeneratedRegex(@"Stopwatch|GetElapsedTime|TickCount|Measure-Command|DateTime(?:Offset)?\.(?:Utc)?Now - [a-z_]|InRange\([^,]*\.Took\b|\.Took(?:\.Total\w+)? [<>]")]

@@ -35,7 +35,7 @@ public sealed class RealKubernetesTests
                 controlPlane.Kubectl("create configmap newer-than-the-backup");
                 MemberData.LoseHost(hosts[0], hosts[1], spare);
             });
-            folder.Succeed("T | Restore-EtcdCluster -Snapshot $backup.Snapshot.Path -ClusterName 'infra0,infra1,infra3'");
+            folder.Succeed("T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName 'infra0,infra1,infra3'");
         });
 
         Assert.NotEqual(apiServer, controlPlane.ApiServerProcess());
@@ -94,7 +94,7 @@ public sealed class RealKubernetesTests
     [Soak]
     public void A_restore_starts_an_API_server_whose_kubelet_started_during_the_outage_and_reports_a_stopped_kubelet()
     {
-        const string Restore = "T | Restore-EtcdCluster -Snapshot $backup.Snapshot.Path -ClusterName infra0 -HealthTimeoutSec 90";
+        const string Restore = "T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName infra0 -HealthTimeout 90";
         const string Stop = "systemctl stop kubelet; pkill -9 -x kube-apiserver";
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
         (LabHost member, LabHost controlPlane) = (hosts[0], hosts[1]);
@@ -140,7 +140,7 @@ public sealed class RealKubernetesTests
             timeoutSec: 360);
 
         // The timeout is shorter than the back-off.
-        folder.Succeed($"T | Restart-EtcdMember -Member {host.Name} -HealthTimeoutSec 90");
+        folder.Succeed($"T | Restart-EtcdMember -Member {host.Name} -HealthTimeout 90");
 
         Assert.Equal([true], folder.Succeed("T | Test-EtcdClusterHealth -Quiet").As<bool>());
     }
@@ -163,7 +163,7 @@ public sealed class RealKubernetesTests
                 New-EtcdTopology -KubernetesVersion v1.17.5 -KubeadmApiVersion v1beta1 -ImageTag 3.4.23-0 `
                     -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS |
                 Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging | New-EtcdCertificateSet | Copy-EtcdMemberFiles |
-                Install-EtcdStaticPod -Generator Kubeadm | Test-EtcdClusterHealth -Wait -TimeoutSec 120
+                Install-EtcdStaticPod -Generator Kubeadm | Test-EtcdClusterHealth -Wait -Timeout 120
             """,
             OperatorFolder.Timeout).RequireNoErrors().As<EtcdEndpointHealth>();
 

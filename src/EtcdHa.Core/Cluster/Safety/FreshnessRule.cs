@@ -105,7 +105,7 @@ internal static class FreshnessRule
         if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
             && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, Decisions.HasCaKey: false }))
         {
-            yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -Force copies it there again)";
+            yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -ReplaceCa copies it there again)";
         }
 
         EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.Decisions.Schedule).OfType<EtcdBackupScheduleSettings>()];

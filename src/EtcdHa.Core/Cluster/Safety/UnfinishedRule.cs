@@ -82,14 +82,14 @@ internal static class UnfinishedRule
         string finish = Recorded(facts, OperationKind.Upgrade) ?? $"Update-EtcdCluster -EtcdVersion {facts.Members.Max(h => h.Version)}";
         if (request.Operation is not (RemoveMember or RepairMember))
         {
-            return Unfinished(facts, "upgrade", finish, "Undo-EtcdUpdate");
+            return Unfinished(facts, "upgrade", finish, "Update-EtcdCluster -Undo");
         }
 
         // etcd raises the cluster version when the last member with the old version leaves. There is no rollback after that.
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         bool keepsRollback = facts.Members.Any(h => !request.IsAimedAt(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
-            : Unfinished(facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Undo-EtcdUpdate");
+            : Unfinished(facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Update-EtcdCluster -Undo");
     }
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)

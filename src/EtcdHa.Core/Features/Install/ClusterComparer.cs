@@ -56,7 +56,7 @@ internal sealed class ClusterComparer(ClusterContext context)
             {
                 context.Events.Warning(
                     $"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
-                    + $"To finish the upgrade, run {finish}. To roll it back, run Undo-EtcdUpdate.");
+                    + $"To finish the upgrade, run {finish}. To roll it back, run Update-EtcdCluster -Undo.");
                 own = own.Where(row => !DependsOnVersion(row, look));
             }
 

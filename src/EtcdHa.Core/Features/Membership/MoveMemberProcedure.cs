@@ -29,7 +29,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         (QuorumGuard quorumGuard, var restart) = (Context.With(state.Before).NewQuorumGuard(), new Disruption(EtcdQuorumStep.Restart, old));
         return new($"Move {member} from {member.Address} to {moved.Member.Address}, with one restart{servers}",
         [
-            RecordChange($"Move-EtcdMember -Member {member} -Address {moved.Member.Address}"),
+            RecordChange($"Set-EtcdMember -Member {member} -Address {moved.Member.Address}"),
             new Phase("renew-certificates", "Add the new address to the member's certificates")
             {
                 Preconditions =

@@ -10,7 +10,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
     protected override ProcedurePlan Plan(ClusterMembership state) => new(
         $"Rename {member} to {state.Member}, with new certificates and one restart",
         [
-            RecordChange($"Rename-EtcdMember -Member {member} -NewName {state.Member}") with
+            RecordChange($"Set-EtcdMember -Member {member} -NewName {state.Member}") with
             {
                 Preconditions =
                     [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumStep.Restart, [member], token)],

@@ -101,7 +101,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             Term = snapshot.Term,
             WrittenAt = new BackupFiles(snapshot.Path).Read()?.Time,
             Size = snapshot.DatabaseSize,
-            Command = $"$topology | Restore-EtcdCluster -Snapshot '{snapshot.Path}' -ClusterName '{context.Topology}'"
+            Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{snapshot.Path}' -ClusterName '{context.Topology}'"
                 + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -SkipHashCheck"),
         };
 

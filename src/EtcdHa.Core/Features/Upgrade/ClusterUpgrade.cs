@@ -186,7 +186,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 EtcdUpdateCheckKind.WayBack,
                 version.Minor == _oldest.Minor
                     ? $"at any time, as every etcd {version.ToString(2)} starts with the data: Update-EtcdCluster -EtcdVersion {_oldest}"
-                    : "Undo-EtcdUpdate, as long as one member is old (-HoldLast keeps one so); afterwards "
+                    : "Update-EtcdCluster -Undo, as long as one member is old (-HoldLast keeps one so); afterwards "
                         + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "only a snapshot"),
                 EtcdCheckSeverity.Information);
         }
@@ -288,7 +288,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(EtcdUpdateCheckKind.Way, VersionChange.ValidateDowngrade(target), _ => Row(
                 EtcdUpdateCheckKind.WayBack,
-                $"Undo-EtcdUpdate, as long as one member is not at {target} (-HoldLast keeps one so); afterwards another update",
+                $"Update-EtcdCluster -Undo, as long as one member is not at {target} (-HoldLast keeps one so); afterwards another update",
                 EtcdCheckSeverity.Information)));
         }
 

@@ -152,7 +152,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     // The point of no return lies inside the phase: it is the restart of the last member with the old minor version.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
-        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop) ? ". After the last member, Undo-EtcdUpdate can NO LONGER ROLL BACK" : "";
+        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop) ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK" : "";
 
     private PlanRequest Install(UpgradeState state, EtcdTopology hop)
         => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install);
@@ -215,7 +215,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     private Task RecordAsync(ClusterUpgrade upgrade, string finishCommand, CancellationToken cancellationToken)
     {
-        // Undo-EtcdUpdate needs the direction, which etcd forgets.
+        // Update-EtcdCluster -Undo needs the direction, which etcd forgets.
         Context.Staging.IsDowngrading = upgrade.LeadsDown(Context.Staging.IsDowngrading);
         return OperationRecord.BeginAsync(Context.Hosts, OperationKind.Upgrade, finishCommand, cancellationToken);
     }
@@ -236,7 +236,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (target is not null)
         {
             Context.Events.Warning(
-                $"The cluster works as etcd {target.ToString(2)} from now on. Until the last member has it, Undo-EtcdUpdate takes that "
+                $"The cluster works as etcd {target.ToString(2)} from now on. Until the last member has it, Update-EtcdCluster -Undo takes that "
                     + "back.");
         }
     }
@@ -304,7 +304,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (state.Held is { } held)
         {
             Context.Events.Warning(
-                $"{held} keeps its version: Undo-EtcdUpdate brings the others back, and the same command without -HoldLast ends the "
+                $"{held} keeps its version: Update-EtcdCluster -Undo brings the others back, and the same command without -HoldLast ends the "
                     + "update.");
             return;
         }

@@ -107,7 +107,7 @@ public sealed class ClusterPlannerTests
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.TryPlanAsync());
 
         Assert.Equal("CertificateSetWrong", error.ErrorId);
-        Assert.Contains("New-EtcdCertificateSet -Force", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("New-EtcdCertificateSet -Reissue", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(before, cluster.Host.Traffic.Count);
     }
 

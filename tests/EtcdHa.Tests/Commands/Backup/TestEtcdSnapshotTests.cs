@@ -35,7 +35,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     public void Boot_needs_a_cluster_and_one_of_its_members()
     {
         Refusal("Test-EtcdSnapshot good.db -Boot", "BootWithoutLive", "TestEtcdSnapshot");
-        Refusal($"Test-EtcdSnapshot good.db -Boot -Live ({Topology}) -Member infra7", "MemberNotFound", "TestEtcdSnapshot");
+        Refusal($"Test-EtcdSnapshot good.db -Boot -Topology ({Topology}) -Member infra7", "MemberNotFound", "TestEtcdSnapshot");
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class BadInputTests : CommandTest
 
     [Fact]
     public void Fault57_Two_members_are_not_moved_by_one_command() => Expect(
-        "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Move-EtcdMember -Address 192.0.2.9 -Confirm:$false",
+        "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
         "MembersOneAtATime", "MoveEtcdMember", "infra0, infra1");
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class BadInputTests : CommandTest
         Run(Stage);
         Make(isAuthority: true, DateTimeOffset.UtcNow.AddDays(1));
         Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateAuthorityExists", "ImportEtcdCertificateAuthority", "ca.crt");
-        Assert.Equal(EtcdChange.Updated, One<EtcdCertificateAuthority>("Import-EtcdCertificateAuthority ./ca.crt ./ca.key -Force").Status);
+        Assert.Equal(EtcdChange.Updated, One<EtcdCertificateAuthority>("Import-EtcdCertificateAuthority ./ca.crt ./ca.key -ReplaceCa").Status);
     }
 
     [Theory]

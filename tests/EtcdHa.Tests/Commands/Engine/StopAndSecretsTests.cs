@@ -38,7 +38,7 @@ public sealed class StopAndSecretsTests : CommandTest
             "$topology | New-EtcdCertificateAuthority -StagingPath other -Verbose -Debug",
             "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key -Verbose -Debug",
             "$topology | New-EtcdCertificateSet -Verbose -Debug",
-            "$topology | New-EtcdCertificateSet -Force -Verbose -Debug",
+            "$topology | New-EtcdCertificateSet -Reissue -Verbose -Debug",
             "$topology | Copy-EtcdMemberFiles -WhatIf -Verbose -Debug",
             "Remove-EtcdStaging ./other -All -Confirm:$false -PassThru -Verbose -Debug",
         ];

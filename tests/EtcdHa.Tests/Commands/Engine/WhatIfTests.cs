@@ -14,7 +14,7 @@ public sealed class WhatIfTests : CommandTest
         { "$topology | New-EtcdKubeadmConfig", "infra1", "Write kubeadmcfg.yaml" },
         { "$topology | New-EtcdCertificateAuthority", "etcd-staging", "Make the etcd certificate authority" },
         { "$topology | New-EtcdCertificateSet", "infra1", "Make the member's certificates" },
-        { "$topology | New-EtcdCertificateSet -Force", "infra1", "Make the member's certificates" },
+        { "$topology | New-EtcdCertificateSet -Reissue", "infra1", "Make the member's certificates" },
         { "$topology | New-EtcdCertificateRequest", "infra1", "Make the member's keys and certificate requests" },
         { "$topology | Import-EtcdCertificate -Path ./other/infra1/pki/etcd/server.crt", "infra1", "Import the member's certificates" },
         { "$topology | Export-EtcdTopology ./etcd.yaml", "etcd.yaml", "Write the topology" },
@@ -26,7 +26,7 @@ public sealed class WhatIfTests : CommandTest
         { "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key", "etcd-staging", "Import the certificate authority" },
         { "Protect-EtcdSnapshot ./other/pki/etcd/ca.crt -CertificatePath ./other/pki/etcd/ca.crt", "ca.crt.cms", "Encrypt the snapshot" },
         { "Unprotect-EtcdSnapshot ./other/pki/etcd/ca.crt -KeyPath ./other/pki/etcd/ca.key", "ca.crt.db", "Decrypt the snapshot" },
-        { "Remove-EtcdSnapshot ./other -KeepLast 1", ".old.cluster.part", "Remove what an interrupted backup left" },
+        { "Remove-EtcdBackup ./other -KeepLast 1", ".old.cluster.part", "Remove what an interrupted backup left" },
         { "Remove-EtcdStaging ./other", "other", "Remove all private keys" },
         { "Remove-EtcdStaging ./other -KeepCaKey", "other", "Remove the members' private keys" },
         { "Remove-EtcdStaging ./other -All", "other", "Remove configurations, certificates, private keys and safety snapshots" },
@@ -37,7 +37,7 @@ public sealed class WhatIfTests : CommandTest
         { "Install-EtcdKubeletService", "kubelet" },
         { "Install-EtcdImage", "image" },
         { "Copy-EtcdMemberFiles", "certificates" },
-        { "Copy-EtcdMemberFiles -Force", "certificates" },
+        { "Copy-EtcdMemberFiles -ReplaceCa", "certificates" },
         { "Install-EtcdStaticPod", "manifest" },
         { "Unlock-EtcdHost", "lock" },
         { "Register-EtcdBackupSchedule -Interval 1h", "every 1h with a systemd timer" },
@@ -77,7 +77,7 @@ public sealed class WhatIfTests : CommandTest
     [Fact]
     public void Everything_that_writes_can_be_asked_what_it_would_do_and_is_asked_here_or_in_the_lab()
     {
-        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdSnapshot", "Import-EtcdCluster", "Install-EtcdCluster", "Invoke-EtcdPlan", "Move-EtcdLeader", "Move-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Rename-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Undo-EtcdUpdate", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
+        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Invoke-EtcdPlan", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Set-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Update-EtcdCluster -Undo", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
         IEnumerable<string> steps = LocalSteps.Select(row => row.Data.Item1).Concat(RemoteSteps.Select(row => row.Data.Item1));
         string[] asking = All<string>("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name");
         Assert.Equal(

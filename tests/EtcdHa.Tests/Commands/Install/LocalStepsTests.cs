@@ -186,7 +186,7 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal("CertificateSetWrong,EtcdHa.Commands.NewEtcdCertificateSetCommand", error.FullyQualifiedErrorId);
         Assert.Contains("server", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal("infra1", error.TargetObject.ToString());
-        Assert.Equal(EtcdChange.Updated, One<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -Force -Member infra1").Status);
+        Assert.Equal(EtcdChange.Updated, One<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -Reissue -Member infra1").Status);
         Assert.Equal(3, Run("$topology | New-EtcdCertificateSet").Output.Count);
     }
 

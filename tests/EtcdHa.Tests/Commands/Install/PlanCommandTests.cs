@@ -61,7 +61,7 @@ public sealed class PlanCommandTests : CommandTest
 
     [Theory]
     [InlineData("$topology | Get-EtcdPlan")]
-    [InlineData("$topology | Install-EtcdCluster -Force")]
+    [InlineData("$topology | Install-EtcdCluster -Confirm:$false")]
     [InlineData("$topology | Install-EtcdCluster -WhatIf")]
     public void Hosts_that_cannot_be_reached_are_one_error_each_and_nothing_is_planned_or_written(string script)
     {
@@ -75,7 +75,7 @@ public sealed class PlanCommandTests : CommandTest
     }
 
     [Theory]
-    [InlineData("Install-EtcdCluster -Force")]
+    [InlineData("Install-EtcdCluster -Confirm:$false")]
     [InlineData("Install-EtcdCluster -Member nobody")]
     [InlineData("Install-EtcdKubeletService")]
     public void With_ErrorAction_Stop_a_failure_ends_the_script(string command)

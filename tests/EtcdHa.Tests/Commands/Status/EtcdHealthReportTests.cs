@@ -55,7 +55,7 @@ public sealed class EtcdHealthReportTests : CommandTest
     [Fact]
     public void A_member_that_does_not_answer_has_the_ID_that_Get_EtcdTopology_shows()
     {
-        string id = One<string>("(Get-EtcdTopology $topology)[2].MemberId");
+        string id = One<string>("(Get-EtcdMemberIdentity $topology)[2].MemberId");
         Assert.Contains($"member {id} is unreachable: [https://10.0.0.8:2379] are all unreachable", One<EtcdHealthReport>("$degraded | Format-EtcdHealth V2").Lines);
     }
 

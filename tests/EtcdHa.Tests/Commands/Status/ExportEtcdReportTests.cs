@@ -68,7 +68,7 @@ public sealed class ExportEtcdReportTests : CommandTest
     [Fact]
     public void Results_of_an_earlier_step_are_one_report_and_the_files_come_on_request()
     {
-        ScriptResult result = Session.Invoke("$topology | Get-EtcdTopology | Export-EtcdReport -Path ./report.html -Format Both -PassThru");
+        ScriptResult result = Session.Invoke("$topology | Get-EtcdMemberIdentity | Export-EtcdReport -Path ./report.html -Format Both -PassThru");
         Assert.Equal([Folder["report.html"], Folder["report.json"]], result.As<FileInfo>().Select(f => f.FullName));
     }
 

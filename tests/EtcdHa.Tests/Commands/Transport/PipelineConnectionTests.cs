@@ -26,7 +26,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     [Fact]
     public void Cmdlets_of_one_pipeline_share_a_connection_a_host_and_close_it_at_the_end()
     {
-        ScriptResult result = Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles | Test-EtcdClusterHealth -ThroughSsh -CommandTimeoutSec 60 -Verbose");
+        ScriptResult result = Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles | Test-EtcdClusterHealth -ThroughSsh -CommandTimeout 60 -Verbose");
         Assert.Equal(3, result.As<EtcdEndpointHealth>().Count());
         AssertLogins(1);
         AssertAllClosed();

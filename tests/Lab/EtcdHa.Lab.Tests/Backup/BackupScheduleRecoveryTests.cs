@@ -43,7 +43,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         _session.Run(ForgetSchedule).RequireNoErrors();
 
         Run("Uninstall-EtcdCluster -Confirm:$false");
-        Run("Restore-EtcdCluster -Snapshot $snapshot -ClusterName 'infra0,infra1,infra2' -Confirm:$false");
+        Run("Restore-EtcdCluster -SnapshotPath $snapshot -ClusterName 'infra0,infra1,infra2' -Confirm:$false");
 
         RequireBackups(hosts: 3);
         Assert.Equal(EtcdClusterState.Ok, Run("Get-EtcdClusterStatus").As<EtcdClusterStatus>().Single().State);
@@ -57,7 +57,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         _session.Set("staging", staging);
         _session.Set("file", staging + ".yaml");
         _session.Run("Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY | Export-EtcdTopology $file").RequireNoErrors();
-        Run("Install-EtcdCluster -Force");
+        Run("Install-EtcdCluster -Confirm:$false");
         Run("Register-EtcdBackupSchedule -Interval 24h -KeepLast 3");
     }
 

@@ -42,11 +42,11 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("2 600", leader.Root($"echo $(ls {Folder}/*.db | wc -l) $(stat -c %a {Folder}/*.db | sort -u)"));
 
         Session.Set("backups", Path.Combine(Cluster.Folder, "scheduled"));
-        IReadOnlyList<EtcdBackup> backups = Run<EtcdBackup>("$topology | Copy-EtcdSnapshot $backups -Newest 9 -StagingPath $staging");
+        IReadOnlyList<EtcdBackup> backups = Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -Newest 9 -StagingPath $staging");
         Assert.Equal(2, backups.Count);
         Assert.All(backups, b => Assert.Equal((true, true, EtcdSnapshotProof.Proven, leader.Name), (b.IsVerified, b.IsComplete, b.Snapshot.LiveProof, b.Source)));
-        Assert.Equal(backups[0], Run<EtcdBackup>("$topology | Copy-EtcdSnapshot $backups -StagingPath $staging").Single());
-        Assert.Equal(backups, Run<EtcdBackup>("Get-EtcdSnapshot $backups"));
+        Assert.Equal(backups[0], Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -StagingPath $staging").Single());
+        Assert.Equal(backups, Run<EtcdBackup>("Get-EtcdBackup $backups"));
 
         Assert.Equal(EtcdBackupScheduleState.Missing, Schedule("Unregister").State);
         Assert.Equal("2", leader.Root($"ls {Folder} | wc -l"));
@@ -139,7 +139,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(EtcdClusterState.Degraded, Run<EtcdClusterStatus>("$topology | Get-EtcdClusterStatus -StagingPath $staging").Single().State);
         Assert.Equal([Hosts[0].Name, Hosts[1].Name], Run<EtcdDifference>(Compare).Select(d => d.Member.Name).Distinct());
 
-        EtcdRun run = Run<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force").Single();
+        EtcdRun run = Run<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Single();
         Assert.DoesNotContain(run.Plan.Steps, step => step.IsDisruptive);
         Assert.Empty(Run<EtcdDifference>(Compare));
         EtcdBackupSchedule again = Schedule("Register");

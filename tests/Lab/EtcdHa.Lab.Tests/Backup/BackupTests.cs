@@ -47,6 +47,6 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
         Assert.StartsWith("BackupNotCopied,", result.Errors[^1].FullyQualifiedErrorId, StringComparison.Ordinal);
         EtcdBackup backup = result.As<EtcdBackup>().Single();
         Assert.Equal((false, true), (backup.IsCopied, backup.IsVerified));
-        Assert.Equal(backup.Path, Run<EtcdBackup>("Get-EtcdSnapshot $backups").Single().Path);
+        Assert.Equal(backup.Path, Run<EtcdBackup>("Get-EtcdBackup $backups").Single().Path);
     }
 }

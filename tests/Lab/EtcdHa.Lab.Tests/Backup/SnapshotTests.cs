@@ -17,13 +17,13 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         File.Copy(Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db"), folder["other.db"]);
         Session.Set("folder", folder.Path);
 
-        IReadOnlyList<EtcdSnapshot> rows = Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Live $topology -StagingPath $staging");
+        IReadOnlyList<EtcdSnapshot> rows = Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -StagingPath $staging");
 
         Assert.All(rows, row => Assert.Equal(EtcdSnapshotIntegrity.Verified, row.Integrity));
         Assert.Equal(
             [("other.db", EtcdSnapshotProof.Different), ("own.db", EtcdSnapshotProof.Proven)],
             rows.Select(row => (Path.GetFileName(row.Path), row.LiveProof)));
-        Assert.Equal([false], Run<bool>("Test-EtcdSnapshot $folder/*.db -Live $topology -StagingPath $staging -Quiet"));
+        Assert.Equal([false], Run<bool>("Test-EtcdSnapshot $folder/*.db -Topology $topology -StagingPath $staging -Quiet"));
     }
 
     [LabFact]
@@ -38,7 +38,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         EtcdSnapshot snapshot;
         await using (ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))
         {
-            snapshot = Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Live $topology -Boot -Member infra1 -StagingPath $staging").Single();
+            snapshot = Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -Boot -Member infra1 -StagingPath $staging").Single();
             WatchReport seen = watch.Seen();
             Assert.True(seen is { MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
         }

@@ -66,7 +66,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         session.Set("topology", Procedure.Run(hosts, lost).Topology);
         session.Set("lost", lost);
         session.Set("staging", Path.Combine(folder, "second"));
-        session.Run("'Trust', 'Leaves' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Pass $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
+        session.Run("'Trust', 'Leaves' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
 
         await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
         Directory.Delete(lost, recursive: true);
@@ -98,14 +98,14 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
         await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
 
-        Rotate("-Pass Trust").RequireNoErrors();
+        Rotate("-Phase Trust").RequireNoErrors();
         all[3].Root(Restart);
-        Rotate("-Pass Leaves").RequireNoErrors();
+        Rotate("-Phase Leaves").RequireNoErrors();
 
         // The last pass reaches one host of the control plane, whose API server starts with the new CA alone, and fails at the other.
         using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
         {
-            Assert.NotEmpty(Rotate("-Pass Drop").Errors);
+            Assert.NotEmpty(Rotate("-Phase Drop").Errors);
         }
 
         Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
@@ -154,7 +154,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             if (members == 3)
             {
                 // Fault 38: it would be cut off. Named, it does not bar the way any more; the member that was not reached yet does.
-                const string Leaves = "$topology | Update-EtcdCertificateAuthority -Pass Leaves -StagingPath $staging -Confirm:$false";
+                const string Leaves = "$topology | Update-EtcdCertificateAuthority -Phase Leaves -StagingPath $staging -Confirm:$false";
                 using IDisposable client = Faults.Client(hosts[2], hosts[0]);
                 ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
                 Assert.StartsWith("ClientsUnknown,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
@@ -199,7 +199,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             Import-Module '{{BuiltModule.Manifest}}'
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
             {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{Procedure.DocumentedTopology}} |
-                Update-EtcdCertificateAuthority -Pass Trust -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
+                Update-EtcdCertificateAuthority -Phase Trust -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
 
             """);
         using Process process = Pwsh.Start("-File", script);

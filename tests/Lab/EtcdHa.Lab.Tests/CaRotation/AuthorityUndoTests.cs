@@ -27,15 +27,15 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         string[] old = [ApiServer.ReadyProcess(Hosts[1]), ApiServer.ReadyProcess(Hosts[2])];
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Pass Trust", Patience).Count);
+        Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Phase Trust", Patience).Count);
 
         // The first API server does not come back, so the second one is left running. The next run finishes the restarts.
         Hosts[1].Root($"echo {Hosts[1].Address} > /run/apiserver-refuses");
-        ScriptResult failed = Run(Update + " -Pass Leaves -HealthTimeoutSec 10", Patience);
+        ScriptResult failed = Run(Update + " -Phase Leaves -HealthTimeout 10", Patience);
         Assert.StartsWith("ApiServerNotBack,", Assert.Single(failed.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Equal(old[1], ApiServer.ReadyProcess(Hosts[2]));
         Hosts[1].Root("echo nothing > /run/apiserver-refuses");
-        Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Pass Leaves", Patience).Count);
+        Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Phase Leaves", Patience).Count);
         Assert.NotEqual(old[0], ApiServer.ReadyProcess(Hosts[1]));
         Assert.NotEqual(old[1], ApiServer.ReadyProcess(Hosts[2]));
 
@@ -53,7 +53,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         // Neither way is a CA dropped that a client may use whom nobody named.
         using (Faults.Client(Hosts[0], Hosts[1]))
         {
-            foreach (string last in new[] { " -Pass Drop", " -Undo" })
+            foreach (string last in new[] { " -Phase Drop", " -Undo" })
             {
                 Assert.StartsWith("ClientsUnknown,", Assert.Single(Run(Update + last, Patience).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
             }

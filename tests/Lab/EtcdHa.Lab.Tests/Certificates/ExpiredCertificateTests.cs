@@ -29,7 +29,7 @@ public sealed class ExpiredCertificateTests(LabCluster cluster) : LabTest(cluste
             Assert.Contains(Host.Name, refused.Error.ToString(), StringComparison.Ordinal);
             Assert.Contains("-Force", refused.Error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
 
-            Run("$topology | New-EtcdCertificateSet -StagingPath $staging -Force | Copy-EtcdMemberFiles").RequireNoErrors();
+            Run("$topology | New-EtcdCertificateSet -StagingPath $staging -Reissue | Copy-EtcdMemberFiles").RequireNoErrors();
 
             RequireHealthy();
             Assert.Equal([true], Run<bool>("$topology | Test-EtcdMemberFiles -StagingPath $staging -Quiet"));

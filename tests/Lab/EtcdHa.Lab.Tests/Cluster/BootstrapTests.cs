@@ -123,7 +123,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
         Hosts[1].Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)");
 
         // Without a quorum the restart is allowed after 30 seconds.
-        ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeoutSec 60");
+        ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeout 60");
 
         Assert.Empty(restart.As<EtcdMemberRestart>());
         Assert.StartsWith("EtcdNotBack,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);

@@ -13,18 +13,18 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
     public Task With_one_member_unplugged_no_command_takes_a_second() => RequireOthersUntouchedAsync(
         Faults.Unplugged,
         Cluster.Topology.GivingUpOn(Hosts[2]),
-        "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeoutSec 2",
-        "$changed | Get-EtcdPlan | Invoke-EtcdPlan -Confirm:$false -HealthTimeoutSec 2",
-        "$same | Restart-EtcdMember -Confirm:$false -HealthTimeoutSec 2");
+        "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeout 2",
+        "$changed | Get-EtcdPlan | Invoke-EtcdPlan -Confirm:$false -HealthTimeout 2",
+        "$same | Restart-EtcdMember -Confirm:$false -HealthTimeout 2");
 
     [LabFact]
     [Soak]
     public Task With_the_etcd_ports_of_one_member_closed_no_command_takes_a_second() => RequireOthersUntouchedAsync(
         Faults.WithoutEtcdPorts,
         Cluster.Topology,
-        "$changed | Install-EtcdCluster -SkipHostCheck -Force -HealthTimeoutSec 2",
-        "$otherKubelet | Install-EtcdKubeletService -HealthTimeoutSec 2",
-        "$same | Uninstall-EtcdMember -Member infra0 -Confirm:$false -TimeoutSec 2");
+        "$changed | Install-EtcdCluster -SkipHostCheck -Confirm:$false -HealthTimeout 2",
+        "$otherKubelet | Install-EtcdKubeletService -HealthTimeout 2",
+        "$same | Uninstall-EtcdMember -Member infra0 -Confirm:$false -Timeout 2");
 
     [LabFact]
     public void With_the_kubelet_of_one_member_stopped_an_install_is_refused_before_its_first_change()
@@ -33,7 +33,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         string[] before = [.. Hosts.Select(Etcd)];
         using (Hosts[2].Plant("systemctl stop kubelet", "systemctl start kubelet"))
         {
-            Assert.Equal(["HostNotFit"], Run("$changed | Install-EtcdCluster -Force -StagingPath $staging", Patience).ErrorIds);
+            Assert.Equal(["HostNotFit"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", Patience).ErrorIds);
         }
 
         Assert.Equal(before, Hosts.Select(Etcd));
@@ -84,7 +84,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         RequireHealthy();
 
         // What was begun on the member that was lost, and the way back.
-        Run("$topology | Install-EtcdCluster -SkipHostCheck -Force", Patience).RequireNoErrors();
+        Run("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false", Patience).RequireNoErrors();
     }
 
     private static string Etcd(LabHost host) => host.Root("pgrep -x etcd");

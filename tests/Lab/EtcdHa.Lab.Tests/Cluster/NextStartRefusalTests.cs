@@ -18,7 +18,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
         string before = Hosts[0].Processes();
 
         Assert.Equal(EtcdQuorumVerdict.No, All<EtcdQuorumDecision>("Test-EtcdQuorum -Member infra0").Single().Verdict);
-        Assert.Equal(EtcdClusterState.Degraded, All<EtcdClusterStatus>("Get-EtcdClusterStatus -ThroughSsh -TimeoutSec 30").Single().State);
+        Assert.Equal(EtcdClusterState.Degraded, All<EtcdClusterStatus>("Get-EtcdClusterStatus -ThroughSsh -Timeout 30").Single().State);
         Assert.Equal(["ForceNewClusterSet"], Errors("Restart-EtcdMember -Member infra0 -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(["ForceNewClusterSet"], Errors("Stop-EtcdMember -Member infra0 -Confirm:$false"));
         Assert.Equal(before, Hosts[0].Processes());
@@ -44,12 +44,12 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
             Run($"$topology | Test-EtcdHost -Member {host.Name} -StagingPath $staging").As<EtcdHostCheck>(),
             row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });
         Assert.Equal(["DataDirectoryNotMounted"], Errors($"Repair-EtcdMember -Member {host.Name} -Confirm:$false"));
-        Assert.Equal(["DataDirectoryNotMounted"], Errors("Install-EtcdCluster -Force"));
+        Assert.Equal(["DataDirectoryNotMounted"], Errors("Install-EtcdCluster -Confirm:$false"));
         Assert.Equal(["DataDirectoryNotMounted"], Errors($"Restore-EtcdCluster -FromMember infra0 -ClusterName '{Cluster.Topology}' -Confirm:$false"));
 
         host.Root($"{Stop}; mount /var/lib/etcd; {Start}");
         host.Settle();
-        Assert.Empty(Errors("Install-EtcdCluster -Force"));
+        Assert.Empty(Errors("Install-EtcdCluster -Confirm:$false"));
     }
 
     private IReadOnlyList<T> All<T>(string command) => Run<T>($"$topology | {command} -StagingPath $staging");

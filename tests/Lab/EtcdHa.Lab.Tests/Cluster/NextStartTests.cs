@@ -43,28 +43,28 @@ public sealed class NextStartTests : IDisposable
         Ask(host, "put after restore");
         string before = host.Sha256(Manifest) + host.Processes();
 
-        Assert.NotEmpty(Errors("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 5"));
+        Assert.NotEmpty(Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 5"));
         Assert.Equal(before, host.Sha256(Manifest) + host.Processes());
-        Assert.Equal(["DataDirectoryMismatch"], Errors("Restart-EtcdMember -Confirm:$false -AllowQuorumLoss -HealthTimeoutSec 1"));
+        Assert.Equal(["DataDirectoryMismatch"], Errors("Restart-EtcdMember -Confirm:$false -AllowQuorumLoss -HealthTimeout 1"));
         Assert.Equal(["DataDirectoryMismatch"], Errors("Uninstall-EtcdCluster -Confirm:$false"));
         Assert.Equal(before, host.Sha256(Manifest) + host.Processes());
 
         // The old data has the same IDs, so a member that is down must not be started on it either.
         using (host.Plant("systemctl stop kubelet; podman pod rm --all --force --time 0", "systemctl start kubelet"))
         {
-            Assert.Equal(["DataDirectoryMismatch"], Errors("Install-EtcdCluster -Force -AllowQuorumLoss"));
+            Assert.Equal(["DataDirectoryMismatch"], Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss"));
         }
 
         host.Settle();
         _session.Set("staging", _staging + "-imported");
         _session.Run("$topology = $topology | Import-EtcdCluster -StagingPath $staging").RequireNoErrors();
         Assert.Equal(Restored, Topology.DataDirectory);
-        Succeed("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 15");
+        Succeed("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 15");
         Assert.Equal("restore", Ask(host, "get after --print-value-only"));
 
         _session.Set("backups", _staging + "-backups");
         EtcdSnapshot booted = _session
-            .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Live $topology -StagingPath $staging -Boot")
+            .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Topology $topology -StagingPath $staging -Boot")
             .RequireNoErrors().As<EtcdSnapshot>().Single();
         Assert.Equal((2, true), (booted.Keys, booted.Boot!.IsSameData));
     }
@@ -82,7 +82,7 @@ public sealed class NextStartTests : IDisposable
             _session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"").RequireNoErrors().Warnings,
             warning => warning.Contains("force-new-cluster", StringComparison.Ordinal) && !warning.Contains('\n', StringComparison.Ordinal));
         Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdClusterStatus").Reason, StringComparison.Ordinal);
-        Succeed("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 15");
+        Succeed("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 15");
         first.Root($"! grep force-new-cluster {Manifest}");
     }
 
@@ -102,7 +102,7 @@ public sealed class NextStartTests : IDisposable
         string before = host.Fingerprint();
 
         Assert.Equal(["EtcdStacked"], ErrorsOf(_session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"")));
-        Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdCluster -Force -AllowQuorumLoss"));
+        Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Uninstall-EtcdCluster -Confirm:$false"));
         host.Root("systemctl stop kubelet");
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdKubeletService -Confirm:$false -AllowQuorumLoss"));

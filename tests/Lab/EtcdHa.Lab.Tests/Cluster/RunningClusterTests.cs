@@ -62,7 +62,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             ])
         {
             Session.Set("changed", changed);
-            foreach (string command in (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipHostCheck -Force"])
+            foreach (string command in (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipHostCheck -Confirm:$false"])
             {
                 ScriptResult refused = Run($"$changed | {command} -StagingPath $staging");
                 Assert.Contains(refused.Errors, e => e.FullyQualifiedErrorId.StartsWith(refusal, StringComparison.Ordinal));
@@ -81,7 +81,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeoutSec 15", Patience);
+        ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 15", Patience);
 
         Assert.Equal(["EtcdOldManifestBack", "MemberNotDisturbed", "MemberNotDisturbed"], failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
         RequireUp(watch);
@@ -96,7 +96,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             await using (ClusterWatch two = await ClusterWatch.StartAsync([Hosts[0], Hosts[1]], Cluster.Staging))
             {
-                RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeoutSec 3", "QuorumNotKept");
+                RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumNotKept");
                 RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
                 RequireUp(two);
             }
@@ -108,7 +108,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.StoppedKubelet(Hosts[0]))
         {
-            RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeoutSec 3", "QuorumNotKept");
+            RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumNotKept");
         }
 
         Assert.Equal(others[1], Hosts[1].Processes());
@@ -122,8 +122,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         const string Restart = "Restart-EtcdMember -AllowQuorumLoss";
         using (Hosts[2].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
-            Assert.Single(Run<EtcdMemberRestart>($"$topology | {Restart} -Member infra0 -HealthTimeoutSec 15 -StagingPath $staging -Confirm:$false"));
-            Assert.Contains(Run<EtcdRunJournal>("$topology | Get-EtcdRun -StagingPath $staging"), run => run.Command == Restart);
+            Assert.Single(Run<EtcdMemberRestart>($"$topology | {Restart} -Member infra0 -HealthTimeout 15 -StagingPath $staging -Confirm:$false"));
+            Assert.Contains(Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -StagingPath $staging"), run => run.Command == Restart);
         }
 
         RequireHealthy();
@@ -153,7 +153,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
         {
-            ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 3", "QuorumNotKept");
+            ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumNotKept");
             Assert.Contains("2 etcds run on the host", refused.ToString(), StringComparison.Ordinal);
             Assert.Contains("second (process ", refused.ToString(), StringComparison.Ordinal);
             RequireUndisturbed(watch);
@@ -182,7 +182,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             EtcdQuorum seen = Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single();
             Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
-            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 3", "QuorumNotKept");
+            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumNotKept");
             RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
             RequireUndisturbed(watch);
         }
@@ -216,7 +216,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         using (Hosts[1].Plant(Out, Back))
         using (Hosts[2].Plant(Out, Back))
         {
-            foreach (string command in (string[])["Add-EtcdMember infra9=10.0.0.99", "Remove-EtcdMember -Member infra1", "Repair-EtcdMember -Member infra1", "Rename-EtcdMember -Member infra1 -NewName web"])
+            foreach (string command in (string[])["Add-EtcdMember infra9=10.0.0.99", "Remove-EtcdMember -Member infra1", "Repair-EtcdMember -Member infra1", "Set-EtcdMember -Member infra1 -NewName web"])
             {
                 RequireRefused(command, "EtcdMembersUnknown");
             }
@@ -245,7 +245,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }, TestContext.Current.CancellationToken);
         try
         {
-            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 5", "QuorumNotKept");
+            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 5", "QuorumNotKept");
         }
         finally
         {

@@ -29,7 +29,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         using OperatorFolder colleague = stale.Copy("-colleague");
         RequireRenewalKept(stale, colleague);
 
-        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"");
+        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"");
         HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Invoke-EtcdPlan"] = "EtcdPlanDrifted" });
         stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
         stale.RequireNoDrift();

@@ -8,7 +8,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class UnfinishedOperationTests(OwnClusters clusters)
 {
     private const string Unfinished = "OperationUnfinished";
-    private const string Restore = "T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"";
+    private const string Restore = "T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"";
 
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
@@ -92,12 +92,12 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         {
             ["Copy-EtcdClientFiles"] = "",
             ["Invoke-EtcdPlan"] = "EtcdPlanDrifted",
-            ["Undo-EtcdUpdate"] = "-WhatIf",
+            ["Update-EtcdCluster -Undo"] = "-WhatIf",
             ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
             ["Update-EtcdCertificate"] = "-WhatIf",
             ["Update-EtcdCluster"] = "-WhatIf",
         });
-        folder.Succeed("T | Undo-EtcdUpdate");
+        folder.Succeed("T | Update-EtcdCluster -Undo");
         folder.RequireNoDrift();
         Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
     }
@@ -131,7 +131,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         Assert.Equal("LocalStateStale", colleague.ErrorOf("T | Install-EtcdCluster"));
         folder.Succeed("T | Remove-EtcdMember -Member infra3");
 
-        folder.Succeed("T | Update-EtcdCertificateAuthority -Pass Trust -SkipSnapshot");
+        folder.Succeed("T | Update-EtcdCertificateAuthority -Phase Trust -SkipSnapshot");
         folder.RequireNoDrift();
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {

@@ -44,7 +44,7 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         using (Faults.WithoutSsh(controlPlane))
         {
             Assert.Equal(EtcdClusterState.Degraded, Status().State);
-            Assert.Equal([false], Run(Quiet + " -TimeoutSec 5").As<bool>());
+            Assert.Equal([false], Run(Quiet + " -Timeout 5").As<bool>());
         }
     }
 

@@ -21,7 +21,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
         EtcdClientFiles second = Assert.Single(Run<EtcdClientFiles>(copy));
 
         Assert.Equal((EtcdChange.Created, EtcdChange.Unchanged), (first.Status, second.Status));
-        EtcdRunJournal journal = Run<EtcdRunJournal>("$topology | Get-EtcdRun -Member infra2 -StagingPath $staging").First(r => r.Member is not null);
+        EtcdRunJournal journal = Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -Member infra2 -StagingPath $staging").First(r => r.Member is not null);
         Assert.Equal(("Copy-EtcdClientFiles", EtcdRunState.Completed), (journal.Command, journal.State));
         Assert.Equal(
             $"{Directory}/apiserver-etcd-client.crt 644 root:root\n{Directory}/apiserver-etcd-client.key 600 root:root\n{Directory}/etcd/ca.crt 644 root:root",
@@ -35,7 +35,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     {
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
-        IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -Client ApiServer -CommandTimeoutSec 20");
+        IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -Client ApiServer -CommandTimeout 20");
 
         Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
@@ -49,7 +49,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[0].Address} tcp dport 2379 reject with tcp reset'",
             "nft delete table ip etcdha_test");
 
-        IReadOnlyList<EtcdEndpointHealth> from = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -CommandTimeoutSec 20");
+        IReadOnlyList<EtcdEndpointHealth> from = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -CommandTimeout 20");
 
         Assert.Equal([false, true, true], from.Select(r => r.Healthy));
         Assert.StartsWith($"{Hosts[0].Address}:2379 cannot be reached from {Target}: ", from[0].Error, StringComparison.Ordinal);

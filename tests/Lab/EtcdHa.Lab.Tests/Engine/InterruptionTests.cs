@@ -125,7 +125,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     {
         Build();
 
-        await InterruptAsync("Rename-EtcdMember -Member infra2 -NewName etcd-c", [0, 1], minHealthy: 2, "MemberNotFound");
+        await InterruptAsync("Set-EtcdMember -Member infra2 -NewName etcd-c", [0, 1], minHealthy: 2, "MemberNotFound");
 
         Assert.Contains("--name=etcd-c", _hosts[2].Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal);
     }
@@ -141,7 +141,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         File.WriteAllText(_folder.TopologyFile, File.ReadAllText(_folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
         using IDisposable second = _hosts[2].Plant($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
 
-        await InterruptAsync($"Move-EtcdMember -Member infra2 -Address {Address}", [0, 1], minHealthy: 2);
+        await InterruptAsync($"Set-EtcdMember -Member infra2 -Address {Address}", [0, 1], minHealthy: 2);
 
         Assert.Contains($"https://{Address}:2380", _hosts[0].Ctl("ctl member list"), StringComparison.Ordinal);
     }
@@ -182,7 +182,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Build();
 
         await InterruptAsync("Restart-EtcdMember", [0, 1, 2], minHealthy: 2);
-        await InterruptAsync("Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -PauseSec 0 -Offline", [0, 1, 2], minHealthy: 2);
+        await InterruptAsync("Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -Offline", [0, 1, 2], minHealthy: 2);
     }
 
     [LabFact]

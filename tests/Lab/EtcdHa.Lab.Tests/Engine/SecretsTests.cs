@@ -91,7 +91,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         $topology | Copy-EtcdMemberFiles -StagingPath $staging @with
         $topology | Test-EtcdMemberFiles -StagingPath $staging @with
         $topology | Install-EtcdStaticPod -StagingPath $staging @with
-        $topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -TimeoutSec 120 @say
+        $topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -Timeout 120 @say
         $topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh @with
         """);
 
@@ -103,11 +103,11 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             $plan = $topology | Get-EtcdPlan -StagingPath $staging @with
             $plan; $plan.Step
             $plan | Export-EtcdPlan "$work/plan.json" -PassThru @say
-            $run = Import-EtcdPlan "$work/plan.json" @say | Invoke-EtcdPlan -Confirm:$false -TimeoutSec 120 -HealthTimeoutSec 240 @with
+            $run = Import-EtcdPlan "$work/plan.json" @say | Invoke-EtcdPlan -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
             $run; $run.Details.Steps
             $run | Export-EtcdReport -Path "$work/report" -Format Both -StagingPath $staging -NoSchema -PassThru @with
-            $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Force @with
-            $byPassword | Get-EtcdRun -StagingPath $staging -Credential $login -SudoPassword $sudo @say
+            $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false @with
+            $byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $login -SudoPassword $sudo @say
             $topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget "operator@$($hosts[2].Address)" -CertificatesDirectory /etc/control-plane @with
             """);
     }
@@ -118,7 +118,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordWrong");
         Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $wrong -SudoPassword $sudo @say", "Ssh");
         Say("$topology | Get-EtcdPlan -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "");
-        Say("$byPassword | Get-EtcdRun -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");
+        Say("$byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");
         Say("$Error | ForEach-Object { \"$_ $($_.Exception) $($_.ErrorDetails) $($_.ErrorDetails.RecommendedAction) $($_.ScriptStackTrace)\"; $_.TargetObject }");
     }
 

@@ -74,11 +74,11 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable damaged = Damage();
         using IDisposable slow = Slow("sync", "*.etcdha.*", 669);
 
-        Stop("$topology | Install-EtcdCluster -SkipHostCheck -Force -StagingPath $staging", () => Wait("sleep 669"));
+        Stop("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false -StagingPath $staging", () => Wait("sleep 669"));
 
         RequireGone("^sleep 669");
         RequireUnlocked();
-        EtcdRunJournal run = Run<EtcdRunJournal>("$topology | Get-EtcdRun -Member infra0 -StagingPath $staging")
+        EtcdRunJournal run = Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -Member infra0 -StagingPath $staging")
             .First(r => r.Member is not null);
         Assert.Equal("Install-EtcdCluster", run.Command);
         Assert.NotEqual(EtcdRunState.Completed, run.State);

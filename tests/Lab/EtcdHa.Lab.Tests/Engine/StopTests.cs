@@ -9,7 +9,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     [InlineData("$other | Test-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
     [InlineData("$other | Test-EtcdHost -StagingPath $staging", "tcp dport 22")]
     [InlineData("$other | Copy-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
-    [InlineData("$other | Test-EtcdClusterHealth -StagingPath $staging -Wait -TimeoutSec 600 -CommandTimeoutSec 600", "tcp dport 2379")]
+    [InlineData("$other | Test-EtcdClusterHealth -StagingPath $staging -Wait -Timeout 600 -CommandTimeout 600", "tcp dport 2379")]
     public void While_a_host_does_not_answer(string script, string drop)
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} {drop}");
@@ -45,7 +45,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
             IDisposable? dropped = null;
             try
             {
-                Stop("$topology | Install-EtcdKubeletService -TimeoutSec 600", () =>
+                Stop("$topology | Install-EtcdKubeletService -KubeletTimeout 600", () =>
                 {
                     // The command has started the kubelet, and now waits for it.
                     Host.Root("until systemctl show -p SubState kubelet | grep -q auto-restart; do sleep 0.1; done; sleep 0.5");

@@ -23,22 +23,22 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Backup-EtcdCluster"] = "$topology | Backup-EtcdCluster \"$work/backups\" -StagingPath $staging -WhatIf",
         ["Protect-EtcdSnapshot"] = "Protect-EtcdSnapshot \"$staging/pki/etcd/ca.crt\" -CertificatePath \"$staging/pki/etcd/ca.crt\" -WhatIf",
         ["Unprotect-EtcdSnapshot"] = "Unprotect-EtcdSnapshot \"$staging/pki/etcd/ca.crt\" -KeyPath \"$staging/pki/etcd/ca.key\" -WhatIf",
-        ["Remove-EtcdSnapshot"] = "Remove-EtcdSnapshot \"$work\" -KeepLast 1 -WhatIf",
+        ["Remove-EtcdBackup"] = "Remove-EtcdBackup \"$work\" -KeepLast 1 -WhatIf",
         ["Remove-EtcdStaging"] = "Remove-EtcdStaging \"$work/other\" -WhatIf",
         ["Install-EtcdKubeletService"] = "$otherKubelet | Install-EtcdKubeletService -WhatIf",
         ["Install-EtcdImage"] = "$older | Install-EtcdImage -WhatIf",
         ["Copy-EtcdClientFiles"] = "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDirectory /etc/control-plane -WhatIf",
-        ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -Force -WhatIf",
-        ["Copy-EtcdSnapshot"] = "$topology | Copy-EtcdSnapshot \"$work/backups\" -StagingPath $staging -WhatIf",
+        ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -ReplaceCa -WhatIf",
+        ["Copy-EtcdBackup"] = "$topology | Copy-EtcdBackup \"$work/backups\" -StagingPath $staging -WhatIf",
         ["Remove-EtcdMember"] = "$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
-        ["Rename-EtcdMember"] = "$topology | Rename-EtcdMember -Member infra2 -NewName etcd-c -StagingPath $staging -WhatIf",
+        ["Set-EtcdMember"] = "$topology | Set-EtcdMember -Member infra2 -NewName etcd-c -StagingPath $staging -WhatIf",
         ["Move-EtcdLeader"] = "$topology | Move-EtcdLeader -StagingPath $staging -WhatIf",
         ["Optimize-EtcdDatabase"] = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -StagingPath $staging -WhatIf",
         ["Register-EtcdBackupSchedule"] = "$topology | Register-EtcdBackupSchedule -StagingPath $staging -WhatIf",
         ["Unregister-EtcdBackupSchedule"] = "$topology | Unregister-EtcdBackupSchedule -StagingPath $staging -WhatIf",
         ["Restart-EtcdMember"] = "$topology | Restart-EtcdMember -StagingPath $staging -WhatIf",
         ["Stop-EtcdMember"] = "$topology | Stop-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
-        ["Test-EtcdSnapshot"] = $"Test-EtcdSnapshot '{BuiltModule.Root}/tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db' -Live $topology -Boot -StagingPath $staging -WhatIf | Out-Null",
+        ["Test-EtcdSnapshot"] = $"Test-EtcdSnapshot '{BuiltModule.Root}/tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db' -Topology $topology -Boot -StagingPath $staging -WhatIf | Out-Null",
         ["Uninstall-EtcdMember"] = "$topology | Uninstall-EtcdMember -Member infra1 -WhatIf",
         ["Uninstall-EtcdCluster"] = "$topology | Uninstall-EtcdCluster -WhatIf",
         ["Unlock-EtcdHost"] = "$topology | Unlock-EtcdHost -WhatIf",
@@ -46,7 +46,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Update-EtcdCertificateAuthority"] = "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -WhatIf",
         ["Update-EtcdCluster"] = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -WhatIf",
         ["Export-EtcdPlan"] = "$plan | Export-EtcdPlan \"$work/plan.json\" -WhatIf",
-        ["Install-EtcdCluster"] = "$changed | Install-EtcdCluster -StagingPath $staging -Force -WhatIf",
+        ["Install-EtcdCluster"] = "$changed | Install-EtcdCluster -StagingPath $staging -Confirm:$false -WhatIf",
         ["Invoke-EtcdPlan"] = "$plan | Invoke-EtcdPlan -WhatIf",
         ["Install-EtcdStaticPod"] = "$changed | Install-EtcdStaticPod -StagingPath $staging -WhatIf",
     };
@@ -73,7 +73,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         // Where all members serve there is nothing to repair, restore or start and no alarm, with one version nothing to go back to, without an API server none to
         // update: that is asked where there is (MembershipTests, MemberTests, RestoreTests, UpdateTests, ExternalConfigTests).
         // -WhatIf checks the host of a new member and the new address of a member that moves (MembershipTests).
-        string[] elsewhere = ["Add-EtcdMember", "Move-EtcdMember", "Clear-EtcdAlarm", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Undo-EtcdUpdate", "Update-EtcdExternalConfig"];
+        string[] elsewhere = ["Add-EtcdMember", "Set-EtcdMember", "Clear-EtcdAlarm", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Update-EtcdCluster -Undo", "Update-EtcdExternalConfig"];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 
         // What an interrupted run left is cleaned up by the next one that changes something, or would: not by one that only says what it would do.
@@ -101,7 +101,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(there, Hosts.Select(There));
         Assert.Equal(processes, Hosts.Select(h => h.Processes()));
 
-        string[] warnings = [.. Run("$topology | Install-EtcdCluster -StagingPath $staging -Force").RequireNoErrors().Warnings];
+        string[] warnings = [.. Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").RequireNoErrors().Warnings];
         Assert.Contains(warnings, w => w.Contains("an earlier run was interrupted, in the step 'place files'", StringComparison.Ordinal) && w.Contains("ada@elsewhere", StringComparison.Ordinal));
         Assert.Equal("what-if", Hosts[1].Root("ls /var/lib/etcdha/runs | grep what-if; [ ! -e /var/lib/etcdha/run ]"));
     }

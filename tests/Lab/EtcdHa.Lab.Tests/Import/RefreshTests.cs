@@ -20,7 +20,7 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     {
         Build();
         Run($"{Colleague} | Update-EtcdCertificate -AddSan etcd.example.org");
-        Run($"{Colleague} | Rename-EtcdMember -Member infra2 -NewName third");
+        Run($"{Colleague} | Set-EtcdMember -Member infra2 -NewName third");
         RequireEdited("colleague");
         string[] before = [.. _hosts.Select(h => h.Fingerprint() + h.Processes())];
         string stale = Text("mine");

@@ -79,7 +79,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 
         EtcdQuorum seen = session.Run("$topology | Get-EtcdQuorum -StagingPath $staging").RequireNoErrors().As<EtcdQuorum>().Single();
         Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
-        foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)[("Restart-EtcdMember -HealthTimeoutSec 2", "QuorumNotKept"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum")])
+        foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)[("Restart-EtcdMember -HealthTimeout 2", "QuorumNotKept"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum")])
         {
             Assert.StartsWith(errorId + ",", session.Run($"$topology | {command} -Member infra0 -StagingPath $staging -Confirm:$false").Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
         }

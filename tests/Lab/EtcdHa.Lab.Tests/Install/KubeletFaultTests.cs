@@ -24,7 +24,7 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
             systemctl stop kubelet
             """, Undo))
         {
-            Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdKubeletService -TimeoutSec 4"));
+            Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdKubeletService -KubeletTimeout 4"));
 
             outcome.RequireOneError("KubeletNotRunning", Host.Name);
             Assert.Contains("the planted fault", outcome.Error.ToString(), StringComparison.Ordinal);
@@ -45,7 +45,7 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
             systemctl restart kubelet
             """, Undo))
         {
-            Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdKubeletService -TimeoutSec 10"));
+            Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdKubeletService -KubeletTimeout 10"));
 
             outcome.RequireOneError("KubeletIgnoresDropIn", Host.Name);
             Assert.Contains("20-etcd-service-manager.conf", outcome.Error.ToString(), StringComparison.Ordinal);

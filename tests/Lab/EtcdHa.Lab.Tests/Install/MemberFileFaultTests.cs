@@ -105,7 +105,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal([Hosts[0].Name, Hosts[2].Name], refused.Members);
         Assert.Equal(before, Host.Fingerprint());
 
-        IReadOnlyList<EtcdMemberFiles> forced = Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging -Member infra1 -Force");
+        IReadOnlyList<EtcdMemberFiles> forced = Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging -Member infra1 -ReplaceCa");
         Assert.Equal(EtcdChange.Updated, Assert.Single(forced).Status);
         Assert.Equal([true], Run<bool>($"{Check} -Quiet"));
     }

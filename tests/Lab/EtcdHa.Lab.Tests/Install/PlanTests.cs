@@ -36,7 +36,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
 
         string[] there = Fingerprints(hosts);
         string[] processes = [.. hosts.Select(h => h.Processes())];
-        EtcdRun second = One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force");
+        EtcdRun second = One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false");
         Assert.Equal((EtcdRunOutcome.Unchanged, 0), (second.Outcome, second.Steps.Count));
         Assert.All(second.Files, f => Assert.True(f.Passed, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.All(second.Health, h => Assert.True(h.Healthy, h.Error));
@@ -53,7 +53,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     public void A_changed_flag_restarts_one_member_at_a_time_and_never_are_two_down()
     {
         IReadOnlyList<LabHost> hosts = Begin();
-        Assert.Equal(EtcdRunOutcome.Completed, One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force -SkipHostCheck").Outcome);
+        Assert.Equal(EtcdRunOutcome.Completed, One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
         EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] };
         _session.Set("changed", changed);
         Assert.Contains(
@@ -163,7 +163,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         session.Set("staging", staging);
         while (!stop.IsCancellationRequested)
         {
-            down.Add(session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeoutSec 10").As<EtcdEndpointHealth>()
+            down.Add(session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeout 10").As<EtcdEndpointHealth>()
                 .Count(h => h.Error.Contains("refused", StringComparison.Ordinal)));
         }
     }
@@ -171,7 +171,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     private static IReadOnlyList<EtcdEndpointHealth> Health(LabSession session)
         => [.. session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging").RequireNoErrors().As<EtcdEndpointHealth>()];
 
-    private void RequireHealthy() => Assert.True(One<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -TimeoutSec 90"));
+    private void RequireHealthy() => Assert.True(One<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 90"));
 
     private T One<T>(string script, TimeSpan? timeout = null) => Assert.Single(_session.Run(script, timeout).RequireNoErrors().As<T>());
 

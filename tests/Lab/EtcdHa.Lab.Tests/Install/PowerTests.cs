@@ -13,14 +13,14 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         {
             // The others need an election when the leader went.
             IReadOnlyList<EtcdEndpointHealth> rows = Eventually(
-                () => Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeoutSec 3"),
+                () => Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeout 3"),
                 rows => rows.Count(r => r.Healthy) == 2);
 
             EtcdEndpointHealth down = Assert.Single(rows, r => !r.Healthy);
             Assert.Equal(off.Name, down.Member!.Name);
             Assert.NotEmpty(down.Error);
             Assert.Null(down.Version);
-            Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeoutSec 3"));
+            Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeout 3"));
 
             Session.Set("impatient", Cluster.Topology.GivingUpOn(off));
             EtcdEndpointHealth throughSsh = Assert.Single(

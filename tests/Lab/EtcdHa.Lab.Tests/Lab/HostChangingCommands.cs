@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 internal static class HostChangingCommands
 {
     /// <summary>Cmdlets that connect to hosts and support -WhatIf, but write only on the workstation.</summary>
-    private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdSnapshot", "Export-EtcdReport", "Import-EtcdCluster"];
+    private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdReport", "Import-EtcdCluster"];
 
     // $member is the member that the situation is about. The lab's last host is spare. ./plan.json and ./snapshot.db come from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
@@ -21,18 +21,18 @@ internal static class HostChangingCommands
         ["Install-EtcdKubeletService"] = "T | Install-EtcdKubeletService -Member $member",
         ["Install-EtcdStaticPod"] = "T | Install-EtcdStaticPod -Member $member",
         ["Move-EtcdLeader"] = "T | Move-EtcdLeader",
-        ["Move-EtcdMember"] = "T | Move-EtcdMember -Member $member -Address 10.0.0.98",
+        ["Set-EtcdMember"] = "T | Set-EtcdMember -Member $member -Address 10.0.0.98",
         ["Optimize-EtcdDatabase"] = "T | Optimize-EtcdDatabase -Member $member -Offline -MinimumFree 0 -MinimumFreePercent 0",
         ["Register-EtcdBackupSchedule"] = "T | Register-EtcdBackupSchedule -Interval 1h",
         ["Remove-EtcdMember"] = "T | Remove-EtcdMember -Member $member",
-        ["Rename-EtcdMember"] = "T | Rename-EtcdMember -Member $member -NewName renamed",
+        ["Set-EtcdMember"] = "T | Set-EtcdMember -Member $member -NewName renamed",
         ["Repair-EtcdMember"] = "T | Repair-EtcdMember -Member $member",
         ["Restart-EtcdMember"] = "T | Restart-EtcdMember -Member $member",
-        ["Restore-EtcdCluster"] = "T | Restore-EtcdCluster -Snapshot ./snapshot.db -ClusterName \"$(T)\"",
+        ["Restore-EtcdCluster"] = "T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"",
         ["Start-EtcdMember"] = "T | Start-EtcdMember -Member $member",
         ["Stop-EtcdMember"] = "T | Stop-EtcdMember -Member $member",
-        ["Test-EtcdSnapshot"] = "Test-EtcdSnapshot ./snapshot.db -Live (T) -Boot -Member $member",
-        ["Undo-EtcdUpdate"] = "T | Undo-EtcdUpdate",
+        ["Test-EtcdSnapshot"] = "Test-EtcdSnapshot ./snapshot.db -Topology (T) -Boot -Member $member",
+        ["Update-EtcdCluster -Undo"] = "T | Update-EtcdCluster -Undo",
         ["Uninstall-EtcdCluster"] = "T | Uninstall-EtcdCluster",
         ["Uninstall-EtcdMember"] = "T | Uninstall-EtcdMember -Member $member",
         ["Unlock-EtcdHost"] = "T | Unlock-EtcdHost -Member $member",

@@ -37,7 +37,7 @@ public abstract class LabTest : IDisposable
 
     /// <summary>Waits until every endpoint is healthy again.</summary>
     internal void RequireHealthy()
-        => Assert.True(Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -TimeoutSec 90").Single());
+        => Assert.True(Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 90").Single());
 
     public void Dispose()
     {

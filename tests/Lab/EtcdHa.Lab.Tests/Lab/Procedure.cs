@@ -18,7 +18,7 @@ internal sealed record Procedure
         $files = $certificates | Copy-EtcdMemberFiles
         $checks = $files | Test-EtcdMemberFiles
         $pods = $files | Install-EtcdStaticPod
-        $health = $pods | Test-EtcdClusterHealth -Wait -TimeoutSec 120
+        $health = $pods | Test-EtcdClusterHealth -Wait -Timeout 120
         """;
 
     public required IReadOnlyList<EtcdKubeletService> Kubelets { get; init; }

@@ -10,7 +10,7 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task A_database_is_defragmented_while_etcd_runs_or_is_stopped_for_it_and_no_write_fails()
     {
-        const string Optimize = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -PauseSec 0 -StagingPath $staging -Confirm:$false";
+        const string Optimize = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -StagingPath $staging -Confirm:$false";
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         EtcdDefragmentation online = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Member {Hosts[0].Name}", Patience));

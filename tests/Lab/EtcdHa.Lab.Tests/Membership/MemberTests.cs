@@ -43,7 +43,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
         EtcdMemberStatus stopped = Single($"Stop-EtcdMember -Member {host.Name} -Confirm:$false");
         Assert.Equal((EtcdMemberState.Stopped, EtcdContainerState.Absent), (stopped.State, stopped.Container));
-        Assert.Equal("QuorumNotKept", Refusal($"Stop-EtcdMember -Member {others[0].Name} -HealthTimeoutSec 2"));
+        Assert.Equal("QuorumNotKept", Refusal($"Stop-EtcdMember -Member {others[0].Name} -HealthTimeout 2"));
 
         // It is told, and nothing starts it unasked.
         EtcdDifference difference = Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));

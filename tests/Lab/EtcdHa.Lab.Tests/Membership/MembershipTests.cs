@@ -57,7 +57,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             },
             TestContext.Current.CancellationToken);
 
-        string error = Refusal(session, "Remove-EtcdMember -Member infra2 -HealthTimeoutSec 15");
+        string error = Refusal(session, "Remove-EtcdMember -Member infra2 -HealthTimeout 15");
 
         await failure;
         Assert.Contains(error, (string[])["QuorumNotKept", "EtcdMembersNotChanged"]);
@@ -108,7 +108,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         // Nothing is left to do, and nobody would restart.
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-        EtcdRun run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Force", Patience).RequireNoErrors().As<EtcdRun>().Single();
+        EtcdRun run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors().As<EtcdRun>().Single();
         Assert.DoesNotContain(run.Plan.Steps, step => step.RestartsEtcd);
     }
 
@@ -123,9 +123,9 @@ public sealed class MembershipTests(OwnClusters clusters)
         const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
         hosts[2].Root($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member; mv /root/etcd.yaml {Manifest}");
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
-        Assert.Equal("QuorumNotKept", Refusal(session, "Add-EtcdMember $new -HealthTimeoutSec 3"));
+        Assert.Equal("QuorumNotKept", Refusal(session, "Add-EtcdMember $new -HealthTimeout 3"));
         Assert.Equal("EtcdMemberServes", Refusal(session, "Repair-EtcdMember -Member infra0"));
-        Assert.Equal("QuorumNotKept", Refusal(session, "Remove-EtcdMember -Member infra0 -HealthTimeoutSec 3"));
+        Assert.Equal("QuorumNotKept", Refusal(session, "Remove-EtcdMember -Member infra0 -HealthTimeout 3"));
 
         string old = Id(session, "infra2");
         Assert.Equal(EtcdMemberState.DataLost, State(session, "infra2"));
@@ -164,16 +164,16 @@ public sealed class MembershipTests(OwnClusters clusters)
         using IDisposable second = hosts[1].Plant($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
         using (Firewall.DropBetweenHosts($"ip saddr {hosts[2].Address} ip daddr {Address} tcp dport 2380"))
         {
-            Assert.Equal("HostNotFit", Refusal(session, $"Move-EtcdMember -Member infra1 -Address {Address}"));
+            Assert.Equal("HostNotFit", Refusal(session, $"Set-EtcdMember -Member infra1 -Address {Address}"));
         }
 
         Assert.Contains(hosts[1].Address, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
-        RequireWhatIf(session, $"Move-EtcdMember -Member infra1 -Address {Address}", "update-peer-url", hosts);
-        EtcdMembershipChange moved = Change(session, $"Move-EtcdMember -Member infra1 -Address {Address}");
+        RequireWhatIf(session, $"Set-EtcdMember -Member infra1 -Address {Address}", "update-peer-url", hosts);
+        EtcdMembershipChange moved = Change(session, $"Set-EtcdMember -Member infra1 -Address {Address}");
         Assert.Equal((EtcdMembershipStatus.Moved, id, 3), (moved.Status, moved.MemberId, moved.Serving));
         Assert.Empty(hosts[1].Root($"ss -ltn | grep -F {hosts[1].Address}:23 || true"));
 
-        EtcdMembershipChange renamed = Change(session, "Rename-EtcdMember -Member infra1 -NewName etcd-b");
+        EtcdMembershipChange renamed = Change(session, "Set-EtcdMember -Member infra1 -NewName etcd-b");
         Assert.Equal((EtcdMembershipStatus.Renamed, id, 3), (renamed.Status, renamed.MemberId, renamed.Serving));
         Assert.Equal(["etcd-b", "infra0", "infra2", "pki"], Directory.GetDirectories(staging).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
@@ -226,7 +226,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch watch = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
         session.Set("new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
 
-        ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeoutSec 15 -CatchUpTimeoutSec 15", Patience);
+        ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", Patience);
 
         Assert.NotEmpty(failed.Errors);
         Assert.Contains(failed.Warnings, w => w.Contains("never started, and was taken out again", StringComparison.Ordinal));
@@ -277,9 +277,9 @@ public sealed class MembershipTests(OwnClusters clusters)
         string[] before = [.. known.Select(h => h.Processes())];
         await using ClusterWatch watch = await ClusterWatch.StartAsync(known, staging);
 
-        Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeoutSec 2"));
-        Assert.Equal("LocalStateStale", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeoutSec 2"));
-        Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipHostCheck -HealthTimeoutSec 2"));
+        Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 2"));
+        Assert.Equal("LocalStateStale", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeout 2"));
+        Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipHostCheck -HealthTimeout 2"));
 
         Assert.Equal(before, known.Select(h => h.Processes()));
         Assert.True(watch.Seen() is { FailedWrites: 0, MinProcesses: 5 }, watch.Seen().ToString());
@@ -302,7 +302,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         using (IDisposable first = Hang(hosts[0]), second = Hang(hosts[1]), third = Hang(hosts[2]))
         {
-            Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeoutSec 10"));
+            Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 10"));
         }
 
         Assert.Equal(before, hosts[1].Processes());

@@ -76,7 +76,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         string script = staging + ".ps1";
         File.WriteAllText(script, $$"""
             Import-Module '{{BuiltModule.Manifest}}'
-            Import-EtcdTopology '{{staging}}/topology.yaml' | Restore-EtcdCluster -Snapshot '{{staging}}.db' -ClusterName 'infra0,infra1,infra2' -StagingPath '{{staging}}' -ThrottleLimit 1 -Confirm:$false
+            Import-EtcdTopology '{{staging}}/topology.yaml' | Restore-EtcdCluster -SnapshotPath '{{staging}}.db' -ClusterName 'infra0,infra1,infra2' -StagingPath '{{staging}}' -ThrottleLimit 1 -Confirm:$false
             """);
         using (Process killed = Pwsh.Start("-File", script))
         {
@@ -91,7 +91,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         WorkstationFiles.Copy(staging, other);
         _session.Set("staging", other);
         _session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false").RequireNoErrors();
-        EtcdClusterRestore restored = Assert.Single(Restore($"-Snapshot '{staging}.db'").As<EtcdClusterRestore>());
+        EtcdClusterRestore restored = Assert.Single(Restore($"-SnapshotPath '{staging}.db'").As<EtcdClusterRestore>());
 
         RequireWhole(restored);
         Assert.Equal(made, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
@@ -137,7 +137,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
             LabEnvironment.Lab("cut", "infra2");
             LabEnvironment.Lab("on", "infra1");
             Wipe(_hosts[1]);
-            first = Assert.Single(Restore($"-Snapshot '{snapshot}' -LostMember infra2").As<EtcdClusterRestore>());
+            first = Assert.Single(Restore($"-SnapshotPath '{snapshot}' -LostMember infra2").As<EtcdClusterRestore>());
         }
         finally
         {
@@ -154,8 +154,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         long seen = Revision(topology);
         Wipe([.. _hosts]);
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
-        Assert.Equal("SnapshotNotFit", Refusal($"-Snapshot '{snapshot}'"));
-        RequireWhole(Assert.Single(Restore($"-Snapshot '{snapshot}' -AllowUnproven").As<EtcdClusterRestore>()));
+        Assert.Equal("SnapshotNotFit", Refusal($"-SnapshotPath '{snapshot}'"));
+        RequireWhole(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -AllowUnproven").As<EtcdClusterRestore>()));
         Assert.True(Watch(from: 1) > seen);
     }
 

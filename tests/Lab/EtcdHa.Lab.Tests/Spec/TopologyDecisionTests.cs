@@ -38,7 +38,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     public void K8_An_upgrade_works_after_the_member_with_the_CA_key_was_renamed_and_removed()
     {
         IReadOnlyList<LabHost> hosts = Build(4, OldEtcd);
-        Change("Rename-EtcdMember -Member infra0 -NewName first");
+        Change("Set-EtcdMember -Member infra0 -NewName first");
         Assert.Equal(["infra0"], WithCaKey(hosts));
         RequireNoDrift();
 

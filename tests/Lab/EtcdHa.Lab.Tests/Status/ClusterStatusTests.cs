@@ -11,7 +11,7 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
     public void A_cluster_is_Ok_directly_and_through_SSH_and_at_risk_while_a_member_hangs()
     {
         EtcdClusterStatus direct = Assert.Single(Run<EtcdClusterStatus>(Status));
-        EtcdClusterStatus through = Assert.Single(Run<EtcdClusterStatus>($"{Status} -ThroughSsh -TimeoutSec 30"));
+        EtcdClusterStatus through = Assert.Single(Run<EtcdClusterStatus>($"{Status} -ThroughSsh -Timeout 30"));
 
         Assert.Equal((EtcdClusterState.Ok, ""), (direct.State, direct.Reason));
         Assert.Equal((EtcdClusterState.Ok, ""), (through.State, through.Reason));

@@ -40,7 +40,7 @@ public sealed class JumpHostTests : LabTest
     {
         foreach (string way in (string[])["-ThroughSsh", "-From $hop"])
         {
-            IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {way} -CommandTimeoutSec 20");
+            IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {way} -CommandTimeout 20");
 
             Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
             Assert.All(rows, row => Assert.True(row.Healthy, row.Error));

@@ -68,11 +68,11 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 
         // All at once the same: refused, then done, its own check of the hosts included.
         Assert.StartsWith(
-            "DataDirectoryStale,", Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Force").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        EtcdRun run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Force -StaleData MoveAside").RequireNoErrors().As<EtcdRun>());
+            "DataDirectoryStale,", Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        EtcdRun run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside").RequireNoErrors().As<EtcdRun>());
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
         Assert.Equal("infra1", Assert.Single(run.Steps, s => s.Step.Change == EtcdChange.MovedAside).Step.Member!.Name);
-        Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -TimeoutSec 120").RequireNoErrors().As<bool>());
+        Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 120").RequireNoErrors().As<bool>());
         Assert.Equal("1", hosts[1].Root("ls -d /var/lib/etcd.*/member | wc -l"));
     }
 
@@ -83,7 +83,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     {
         IReadOnlyList<LabHost> hosts = Build(out _);
         Removals("Uninstall-EtcdMember -Member infra2");
-        const string Install = "$topology | Install-EtcdCluster -StagingPath $staging -Force -HealthTimeoutSec 15";
+        const string Install = "$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -HealthTimeout 15";
         Assert.StartsWith("MemberDataMissing,", Assert.Single(_session.Run(Install).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
 
         hosts[2].Root("cp -a /var/lib/etcd.*/member /var/lib/etcd/; head -c 65536 /dev/zero > /var/lib/etcd/member/snap/db");
@@ -102,7 +102,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
             mv /var/lib/etcd.* /var/lib/etcd
             mv /root/etcd.yaml /etc/kubernetes/manifests/
             """);
-        Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -TimeoutSec 60").RequireNoErrors().As<bool>());
+        Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 60").RequireNoErrors().As<bool>());
     }
 
     // Both operators see a healthy cluster before they confirm, so the quorum must be checked again under the lock.
@@ -120,7 +120,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         Assert.Single(both.SelectMany(r => r.Errors));
         return Assert.Single(both.SelectMany(r => r.As<EtcdMemberRemoval>()));
 
-        static string Removal(string member) => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -TimeoutSec 20";
+        static string Removal(string member) => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -Timeout 20";
     }
 
     private IReadOnlyList<LabHost> Build(out string staging)

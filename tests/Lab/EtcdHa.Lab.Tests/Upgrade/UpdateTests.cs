@@ -20,7 +20,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Ask("user add root:secret");
         Ask("user grant-role root root");
         Ask("auth enable");
-        EtcdUpdateCheck[] shut = [.. session.Run("$topology | Test-EtcdUpdate -EtcdVersion 3.5.16 -StagingPath $staging").As<EtcdUpdateCheck>().Where(c => c.Severity == EtcdCheckSeverity.Error)];
+        EtcdUpdateCheck[] shut = [.. session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.5.16 -StagingPath $staging").As<EtcdUpdateCheck>().Where(c => c.Severity == EtcdCheckSeverity.Error)];
         Assert.Equal(EtcdUpdateCheckKind.Authentication, Assert.Single(shut).Check);
         Ask("--user root:secret auth disable");
         await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
@@ -29,9 +29,9 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal(EtcdRunOutcome.Completed, half.Outcome);
         Assert.Equal(["3.4.23", "3.5.16", "3.5.16"], Versions(session));
 
-        Update(session, "Undo-EtcdUpdate");
+        Update(session, "Update-EtcdCluster -Undo");
         Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
-        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Undo-EtcdUpdate"));
+        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Update-EtcdCluster -Undo"));
 
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
@@ -51,12 +51,12 @@ public sealed class UpdateTests(OwnClusters clusters)
             Update(session, $"Update-EtcdCluster -EtcdVersion {to} -HoldLast");
             Assert.Equal(new[] { from, to, to }.Order(), Versions(session));
 
-            Update(session, "Undo-EtcdUpdate");
+            Update(session, "Update-EtcdCluster -Undo");
             Assert.Equal([from, from, from], Versions(session));
             Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
         }
 
-        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Undo-EtcdUpdate"));
+        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Update-EtcdCluster -Undo"));
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
     }
 
@@ -77,7 +77,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Matches(@"^from etcd 3.5.16 and 3.5.30 to 3.5.3\d, then 3.6.14", Finding(EtcdUpdateCheckKind.Way));
         Assert.Equal(before, hosts.Select(h => h.Processes()));
 
-        string Finding(EtcdUpdateCheckKind kind) => session.Run("$topology | Test-EtcdUpdate -EtcdVersion 3.6.14 -StagingPath $staging")
+        string Finding(EtcdUpdateCheckKind kind) => session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging")
             .As<EtcdUpdateCheck>().First(c => c.Check == kind).Finding;
     }
 
@@ -119,19 +119,19 @@ public sealed class UpdateTests(OwnClusters clusters)
             Members = [.. topology.Members.Select(m => m.Name == "infra2" ? m with { ExtraArgs = [new("logger", "capnslog")] } : m)],
         };
         session.Set("topology", odd);
-        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Force", Patience).RequireNoErrors();
+        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
         session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
         await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
 
-        const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeoutSec 20 -Confirm:$false";
+        const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
         ScriptResult paused = session.Run(Command, Patience);
         Assert.Equal(["EtcdOldManifestBack", "EtcdUpdatePaused"], paused.ErrorIds);
         Assert.Equal(EtcdRunOutcome.Partial, paused.As<EtcdRun>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
 
-        Assert.Empty(session.Run("$topology | Undo-EtcdUpdate -StagingPath $staging -WhatIf").RequireNoErrors().Output);
+        Assert.Empty(session.Run("$topology | Update-EtcdCluster -Undo -StagingPath $staging -WhatIf").RequireNoErrors().Output);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
-        Update(session, "Undo-EtcdUpdate");
+        Update(session, "Update-EtcdCluster -Undo");
         Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
 
         session.Set("topology", topology);
@@ -158,12 +158,12 @@ public sealed class UpdateTests(OwnClusters clusters)
             const string Pki = "/etc/kubernetes/pki/etcd";
             hosts[0].Root($"curl -sf --cacert {Pki}/ca.crt --cert {Pki}/healthcheck-client.crt --key {Pki}/healthcheck-client.key -XPUT -d value=x https://{hosts[0].Address}:2379/v2/keys/old");
             session.Set("topology", topology with { ExtraArgs = [] });
-            session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Force", Patience).RequireNoErrors();
+            session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
         }
 
         await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
         const string Image = "registry.k8s.io/etcd:";
-        string found = session.Run("$topology | Test-EtcdUpdate -EtcdVersion 3.6.14 -StagingPath $staging").As<EtcdUpdateCheck>().Single(c => c.Check == EtcdUpdateCheckKind.Image).Finding;
+        string found = session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging").As<EtcdUpdateCheck>().Single(c => c.Check == EtcdUpdateCheckKind.Image).Finding;
         string[] tags = [.. found.Split(Image).Skip(1).Select(t => Image + t.Split(' ')[0])];
         Assert.Equal(2, tags.Length);
         string tag = string.Join('\n', tags.Select(t => $"podman tag {Image}3.5.30-0 {t}"));
