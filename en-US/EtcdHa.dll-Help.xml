@@ -19,19 +19,7 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Add-EtcdMember</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
-          <maml:name>NewMember</maml:name>
-          <maml:description>
-            <maml:para>The new member: name=address, or what New-EtcdMember makes.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdMember</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdMember</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -43,17 +31,29 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>The new member: name=address, or what New-EtcdMember makes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdMember</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CatchUpTimeoutSec</maml:name>
+          <maml:name>CatchUpTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the new member has to get the cluster's data.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>600</dev:defaultValue>
+          <dev:defaultValue>10m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
@@ -73,16 +73,16 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -132,17 +132,155 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Add-EtcdMember</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>The new member: name=address, or what New-EtcdMember makes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdMember</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CatchUpTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the new member has to get the cluster's data.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StaleData</maml:name>
+          <maml:description>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdStaleData</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -181,19 +319,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
-        <maml:name>NewMember</maml:name>
-        <maml:description>
-          <maml:para>The new member: name=address, or what New-EtcdMember makes.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdMember</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdMember</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -205,17 +331,29 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="none">
+        <maml:name>NewMember</maml:name>
+        <maml:description>
+          <maml:para>The new member: name=address, or what New-EtcdMember makes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdMember</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdMember</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CatchUpTimeoutSec</maml:name>
+        <maml:name>CatchUpTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the new member has to get the cluster's data.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>600</dev:defaultValue>
+        <dev:defaultValue>10m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
@@ -230,16 +368,16 @@
         <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -288,18 +426,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -405,6 +531,139 @@
       <maml:para>Without a quorum a backup is taken all the same, with a warning: a member that was cut off has old data.</maml:para>
     </maml:description>
     <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Backup-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>A folder, in which the backup gets a name; or the snapshot's file, a name that ends in .db. Nothing is overwritten.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyCommand</maml:name>
+          <maml:description>
+            <maml:para>A script block, or the name of a program, that takes the finished backup elsewhere. It gets the snapshot's path. It has failed when it throws or a program in it ends with another exit code than 0.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Object</command:parameterValue>
+          <dev:type>
+            <maml:name>Object</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Backup-EtcdCluster</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
@@ -540,19 +799,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>A folder, in which the backup gets a name; or the snapshot's file, a name that ends in .db. Nothing is overwritten.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -560,6 +807,18 @@
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>A folder, in which the backup gets a name; or the snapshot's file, a name that ends in .db. Nothing is overwritten.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -714,7 +973,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Every night, with the last seven kept ----------</maml:title>
-        <dev:code>$ErrorActionPreference = 'Stop'; Import-EtcdTopology ./etcd.yaml | Backup-EtcdCluster -Path ./backups; Remove-EtcdSnapshot ./backups -KeepDaily 7 -Confirm:$false</dev:code>
+        <dev:code>$ErrorActionPreference = 'Stop'; Import-EtcdTopology ./etcd.yaml | Backup-EtcdCluster -Path ./backups; Remove-EtcdBackup ./backups -KeepDaily 7 -Confirm:$false</dev:code>
         <dev:remarks>
           <maml:para>For a scheduled task: a backup that fails ends it, and none is removed.</maml:para>
           <maml:para></maml:para>
@@ -762,7 +1021,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -806,16 +1065,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -865,18 +1124,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -917,7 +1164,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -963,16 +1210,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -1021,18 +1268,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -1646,18 +1881,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -1733,18 +1956,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -1819,6 +2030,480 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
+      <command:name>Copy-EtcdBackup</command:name>
+      <command:verb>Copy</command:verb>
+      <command:noun>EtcdBackup</command:noun>
+      <maml:description>
+        <maml:para>Brings the newest backups that hosts took by themselves to the workstation, and proves them.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>Register-EtcdBackupSchedule has the hosts take them. Here each becomes a backup like those of Backup-EtcdCluster: every byte is checked, the members are asked for their own hash where they still have that revision, and beside it lies what the cluster can be built from again, as the hosts have it now. Get-EtcdBackup, Remove-EtcdBackup and Protect-EtcdSnapshot go on with it.</maml:para>
+      <maml:para>No etcd needs to run for it: it is the way to the data of a cluster that has stopped. One that is in the folder already is shown, and not copied again. On the hosts nothing is changed.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Copy-EtcdBackup</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>The folder for the backups; it is made where it is missing.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Newest</maml:name>
+          <maml:description>
+            <maml:para>How many, the newest first.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Copy-EtcdBackup</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>The folder for the backups; it is made where it is missing.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Newest</maml:name>
+          <maml:description>
+            <maml:para>How many, the newest first.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>The folder for the backups; it is made where it is missing.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Newest</maml:name>
+        <maml:description>
+          <maml:para>How many, the newest first.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>How many hosts are worked on at the same time.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Asks before anything is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdBackup</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: The newest one ----------</maml:title>
+        <dev:code>$topology | Copy-EtcdBackup ./backups</dev:code>
+        <dev:remarks>
+          <maml:para>For a scheduled task: a second run copies only what is new.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Everything from before somebody deleted too much ----------</maml:title>
+        <dev:code>$topology | Copy-EtcdBackup ./backups -Newest 100</dev:code>
+        <dev:remarks>
+          <maml:para>All that the hosts have kept, the newest first.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
       <command:name>Copy-EtcdClientFiles</command:name>
       <command:verb>Copy</command:verb>
       <command:noun>EtcdClientFiles</command:noun>
@@ -1828,10 +2513,154 @@
     </command:details>
     <maml:description>
       <maml:para>Exactly three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600), owned by root, below /etc/kubernetes/pki or -CertificatesDirectory. The CA's key is never copied. They are staged, verified and renamed in as by Copy-EtcdMemberFiles; files that are already right are left alone.</maml:para>
-      <maml:para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -Force: its API server may use the etcd that goes with it.</maml:para>
+      <maml:para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -ReplaceCa: its API server may use the etcd that goes with it.</maml:para>
       <maml:para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To remove the last one, write controlPlane: [].</maml:para>
     </maml:description>
     <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Copy-EtcdClientFiles</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="1" aliases="ComputerName">
+          <maml:name>SshTarget</maml:name>
+          <maml:description>
+            <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's. Default: the control plane hosts that the topology lists.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdSshTarget[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificatesDirectory</maml:name>
+          <maml:description>
+            <maml:para>The certificates directory on the control plane's hosts, absolute. It is recorded in the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the topology's, or /etc/kubernetes/pki</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ReplaceCa</maml:name>
+          <maml:description>
+            <maml:para>Replaces an etcd CA certificate on a host that is another one.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Copy-EtcdClientFiles</maml:name>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
@@ -1871,7 +2700,7 @@
           <dev:defaultValue>the topology's, or /etc/kubernetes/pki</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
+          <maml:name>ReplaceCa</maml:name>
           <maml:description>
             <maml:para>Replaces an etcd CA certificate on a host that is another one.</maml:para>
           </maml:description>
@@ -1978,19 +2807,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
-        <maml:name>SshTarget</maml:name>
-        <maml:description>
-          <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's. Default: the control plane hosts that the topology lists.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSshTarget[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -2001,6 +2818,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="1" aliases="ComputerName">
+        <maml:name>SshTarget</maml:name>
+        <maml:description>
+          <maml:para>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the topology's. Default: the control plane hosts that the topology lists.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdSshTarget[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatesDirectory</maml:name>
@@ -2015,7 +2844,7 @@
         <dev:defaultValue>the topology's, or /etc/kubernetes/pki</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
+        <maml:name>ReplaceCa</maml:name>
         <maml:description>
           <maml:para>Replaces an etcd CA certificate on a host that is another one.</maml:para>
         </maml:description>
@@ -2193,7 +3022,7 @@
     </command:details>
     <maml:description>
       <maml:para>kubeadmcfg.yaml goes to the SSH user's home, the pki tree to the certificates directory, owned by root: keys 0600, certificates 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before anything is copied: an etcd that runs would serve them at once.</maml:para>
-      <maml:para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA is refused without -Force. While etcd runs with that CA it is refused with -Force, too: the members would no longer trust each other.</maml:para>
+      <maml:para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA is refused without -ReplaceCa. While etcd runs with that CA it is refused with -ReplaceCa, too: the members would no longer trust each other.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2211,7 +3040,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
+          <maml:name>ReplaceCa</maml:name>
           <maml:description>
             <maml:para>Replaces a CA certificate on a host that is another one.</maml:para>
           </maml:description>
@@ -2233,16 +3062,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -2354,7 +3183,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
+        <maml:name>ReplaceCa</maml:name>
         <maml:description>
           <maml:para>Replaces a CA certificate on a host that is another one.</maml:para>
         </maml:description>
@@ -2378,16 +3207,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -2522,347 +3351,6 @@
         <dev:code>New-EtcdTopology $members -ExcludeCaKey | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet | Copy-EtcdMemberFiles</dev:code>
         <dev:remarks>
           <maml:para>The CA's key stays on the workstation.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Copy-EtcdSnapshot</command:name>
-      <command:verb>Copy</command:verb>
-      <command:noun>EtcdSnapshot</command:noun>
-      <maml:description>
-        <maml:para>Brings the newest backups that hosts took by themselves to the workstation, and proves them.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>Register-EtcdBackupSchedule has the hosts take them. Here each becomes a backup like those of Backup-EtcdCluster: every byte is checked, the members are asked for their own hash where they still have that revision, and beside it lies what the cluster can be built from again, as the hosts have it now. Get-EtcdSnapshot, Remove-EtcdSnapshot and Protect-EtcdSnapshot go on with it.</maml:para>
-      <maml:para>No etcd needs to run for it: it is the way to the data of a cluster that has stopped. One that is in the folder already is shown, and not copied again. On the hosts nothing is changed.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Copy-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The folder for the backups; it is made where it is missing.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Newest</maml:name>
-          <maml:description>
-            <maml:para>How many, the newest first.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The folder for the backups; it is made where it is missing.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Newest</maml:name>
-        <maml:description>
-          <maml:para>How many, the newest first.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many hosts are worked on at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdBackup</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: The newest one ----------</maml:title>
-        <dev:code>$topology | Copy-EtcdSnapshot ./backups</dev:code>
-        <dev:remarks>
-          <maml:para>For a scheduled task: a second run copies only what is new.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Everything from before somebody deleted too much ----------</maml:title>
-        <dev:code>$topology | Copy-EtcdSnapshot ./backups -Newest 100</dev:code>
-        <dev:remarks>
-          <maml:para>All that the hosts have kept, the newest first.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -3113,19 +3601,7 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Export-EtcdReport</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The file, taken literally. For both forms, the name that .html and .json are put to.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -3133,6 +3609,18 @@
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>The file, taken literally. For both forms, the name that .html and .json are put to.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -3289,18 +3777,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -3350,7 +3826,7 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -3526,17 +4002,218 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Export-EtcdReport</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>The file, taken literally. For both forms, the name that .html and .json are put to.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Format</maml:name>
+          <maml:description>
+            <maml:para>The form: Html, Json or Both. Auto: by the file's name, Json for .json, else Html.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Both</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdReportFormat</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdReportFormat</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Auto</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NoSchema</maml:name>
+          <maml:description>
+            <maml:para>Writes no schema beside JSON.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaPath</maml:name>
+          <maml:description>
+            <maml:para>The CA certificate, PEM. Default: the staging folder's.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the staging folder's</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificatePath</maml:name>
+          <maml:description>
+            <maml:para>The client certificate, PEM. Default: the healthcheck-client's of the staging folder.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the staging folder's</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPath</maml:name>
+          <maml:description>
+            <maml:para>The client certificate's key, PEM. Default: the healthcheck-client's of the staging folder.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the staging folder's</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Force</maml:name>
+          <maml:description>
+            <maml:para>Replaces files that are there.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>PassThru</maml:name>
+          <maml:description>
+            <maml:para>Writes the file objects to the pipeline.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StaleData</maml:name>
+          <maml:description>
+            <maml:para>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdStaleData</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -3575,19 +4252,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The file, taken literally. For both forms, the name that .html and .json are put to.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -3595,6 +4260,18 @@
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>The file, taken literally. For both forms, the name that .html and .json are put to.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -3755,18 +4432,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -3854,7 +4519,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Which certificates end in the next ninety days ----------</maml:title>
-        <dev:code>$file = Get-EtcdTopology -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</dev:code>
+        <dev:code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</dev:code>
         <dev:remarks>
           <maml:para>The JSON as objects.</maml:para>
           <maml:para></maml:para>
@@ -4602,18 +5267,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -4689,18 +5342,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -4742,6 +5383,108 @@
         <dev:code>$topology | Get-EtcdAlarm</dev:code>
         <dev:remarks>
           <maml:para>NoSpace: a database has reached its quota. Corrupt: a member's data is not the others'.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Get-EtcdBackup</command:name>
+      <command:verb>Get</command:verb>
+      <command:noun>EtcdBackup</command:noun>
+      <maml:description>
+        <maml:para>Shows the backups in a folder, the newest first: whose they are, and whether they are verified and complete.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>What Backup-EtcdCluster wrote down is told, and the files' sizes are looked at. Test-EtcdSnapshot reads a snapshot again. Other files are no backups, also where they are snapshots.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdBackup</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>Folders; wildcards are allowed. Default: the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Folders; wildcards are allowed. Default: the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>the current location</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para></maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdBackup</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: See what there is ----------</maml:title>
+        <dev:code>Get-EtcdBackup ./backups</dev:code>
+        <dev:remarks>
+          <maml:para>One row a backup.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Is there a good backup of today? ----------</maml:title>
+        <dev:code>[bool](Get-EtcdBackup ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</dev:code>
+        <dev:remarks>
+          <maml:para>For monitoring.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -4841,18 +5584,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -4927,18 +5658,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -5024,7 +5743,7 @@
     <maml:description>
       <maml:para>One row a certificate and place, what ends first at the top. Files are those of the page's lists, or those etcd was told to use; also those that API servers use for etcd. What a member serves is seen by connecting to its client port and its peer port, through its host's SSH connection where they are closed to the workstation.</maml:para>
       <maml:para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate was not checked.</maml:para>
-      <maml:para>It needs neither a quorum nor a client certificate, and works when everything has expired. Private keys stay where they are: a host tells only whether one belongs to its certificate. A host that cannot be looked at is an error, a member that does not answer a row, and neither holds up the others for longer than -TimeoutSec.</maml:para>
+      <maml:para>It needs neither a quorum nor a client certificate, and works when everything has expired. Private keys stay where they are: a host tells only whether one belongs to its certificate. A host that cannot be looked at is an error, a member that does not answer a row, and neither holds up the others for longer than -Timeout.</maml:para>
       <maml:para>State says the gravest of the Findings: Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch, ServedDiffers (a renewed file and a process that still serves another one), and more. etcd looks at validity when a connection is made: a cluster may be healthy with certificates that have ended, until its members connect anew.</maml:para>
     </maml:description>
     <command:syntax>
@@ -5055,16 +5774,16 @@
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds a host and its member have to answer, connecting and logging in included.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -5177,16 +5896,16 @@
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds a host and its member have to answer, connecting and logging in included.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -5300,16 +6019,16 @@
         <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds a host and its member have to answer, connecting and logging in included.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
+        <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -5473,7 +6192,7 @@
       <maml:para>State is the arithmetic of the quorum: of n members that vote, n / 2 + 1 must serve. Ok: every member serves, one more may fail, and nothing else is wrong. Degraded: one more may fail, but something is not as it should be. AtRisk: one more loss stops the cluster, or an alarm has stopped its writes already. NoQuorum: it does not answer. Unknown: that could not be told, or another cluster answered; it is never Ok. Reason says why, in one line.</maml:para>
       <maml:para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows clients, or, where the port between members can be reached from here too (2380), one that it shows other members.</maml:para>
       <maml:para>If the topology has a backup schedule, missing, failing or stale backups make the cluster Degraded (Get-EtcdBackupSchedule). If it lists control plane hosts, so does an API server certificate that is invalid, expires within 30 days or could not be checked. Both checks log in to the hosts. If it lists no control plane hosts, Notes and a warning say that the certificate was not checked.</maml:para>
-      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no other login is made unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
+      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no other login is made unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -Timeout, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5514,16 +6233,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds a cluster has to answer. A member has two fifths of it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
+          <dev:defaultValue>10s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -5625,16 +6344,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds a cluster has to answer. A member has two fifths of it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
+        <dev:defaultValue>10s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -5781,17 +6500,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdImage</maml:name>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="none">
-          <maml:name>KubernetesVersion</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>Kubernetes versions, vX.Y.Z. Default: the newest that was compared with a real kubeadm; with -From that kubeadm's own.</maml:para>
+            <maml:para>The topology, or the result of any step, which carries it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest compared with kubeadm</dev:defaultValue>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
@@ -5879,17 +6598,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Get-EtcdImage</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="none">
+          <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any step, which carries it.</maml:para>
+            <maml:para>Kubernetes versions, vX.Y.Z. Default: the newest that was compared with a real kubeadm; with -From that kubeadm's own.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdTopology</maml:name>
+            <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>the newest compared with kubeadm</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
@@ -5928,7 +6647,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any step, which carries it.</maml:para>
@@ -6292,6 +7011,195 @@
         <dev:code>$topology | Get-EtcdMember | Where-Object State -EQ DataLost | Repair-EtcdMember</dev:code>
         <dev:remarks>
           <maml:para>Asks first.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Get-EtcdMemberIdentity</command:name>
+      <command:verb>Get</command:verb>
+      <command:noun>EtcdMemberIdentity</command:noun>
+      <maml:description>
+        <maml:para>Shows what is known of a cluster's members before it exists: their IDs and the cluster's, their URLs, their image.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>etcd hashes a member's peer URLs and the initial-cluster-token into its ID, and the members' IDs into the cluster's, so that both can be compared with what etcdctl, a log or Test-EtcdClusterHealth says. A cluster keeps the ID of its founding; a member that is added later has an ID nobody can compute.</maml:para>
+      <maml:para>The topology is a topology from the pipeline, a file, or, by default, the one the staging folder belongs to. A topology whose token is still to be made has no IDs yet; the staging folder's token is taken where there is one. Each row binds to every other cmdlet.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdMemberIdentity</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdMemberIdentity</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>Topology files; wildcards are allowed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdMemberIdentity</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Topology files; wildcards are allowed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdMemberIdentity</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>What a member will be called and where it will be reached, known before it exists.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: IDs of a staging folder's cluster ----------</maml:title>
+        <dev:code>Get-EtcdMemberIdentity</dev:code>
+        <dev:remarks>
+          <maml:para>One row a member of the cluster that ./etcd-staging belongs to.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Go on with a cluster when only its staging folder is left ----------</maml:title>
+        <dev:code>Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Test-EtcdClusterHealth</dev:code>
+        <dev:remarks>
+          <maml:para>The health of every member.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: IDs of a topology file ----------</maml:title>
+        <dev:code>Get-EtcdMemberIdentity -Path ./etcd.yaml | Select-Object Member, MemberId, ClusterId</dev:code>
+        <dev:remarks>
+          <maml:para>Reads and checks the file.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6840,7 +7748,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A host that only needs its power or its kubelet back loses nothing, and comes before all else; then what the members still have on their hosts, and the snapshots of -SnapshotPath. Command has what to run; members that Stop-EtcdMember stopped need Start-EtcdMember instead. Nothing is changed.</maml:para>
+      <maml:para>A host that only needs its power or its kubelet back loses nothing, and comes before all else; then what the members still have on their hosts, and the snapshots of -BackupPath. Command has what to run; members that Stop-EtcdMember stopped need Start-EtcdMember instead. Nothing is changed.</maml:para>
       <maml:para>Revision, Raft index and term are read from each database, whether or not its etcd runs, and the newest comes first. A snapshot of members at other addresses comes last, as no way.</maml:para>
     </maml:description>
     <command:syntax>
@@ -6859,7 +7767,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SnapshotPath</maml:name>
+          <maml:name>BackupPath</maml:name>
           <maml:description>
             <maml:para>Snapshots, or folders with some; wildcards are allowed. Files that are none are passed over.</maml:para>
           </maml:description>
@@ -6918,18 +7826,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -6958,7 +7854,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SnapshotPath</maml:name>
+        <maml:name>BackupPath</maml:name>
         <maml:description>
           <maml:para>Snapshots, or folders with some; wildcards are allowed. Files that are none are passed over.</maml:para>
         </maml:description>
@@ -7017,18 +7913,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -7067,7 +7951,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: The quorum is lost ----------</maml:title>
-        <dev:code>$topology | Get-EtcdRecoveryOption -SnapshotPath ./backups</dev:code>
+        <dev:code>$topology | Get-EtcdRecoveryOption -BackupPath ./backups</dev:code>
         <dev:remarks>
           <maml:para>One row a way.</maml:para>
           <maml:para></maml:para>
@@ -7095,9 +7979,9 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Get-EtcdRun</command:name>
+      <command:name>Get-EtcdRunJournal</command:name>
       <command:verb>Get</command:verb>
-      <command:noun>EtcdRun</command:noun>
+      <command:noun>EtcdRunJournal</command:noun>
       <maml:description>
         <maml:para>Shows which runs changed the hosts, who works on them now, and where a run was interrupted.</maml:para>
       </maml:description>
@@ -7109,7 +7993,7 @@
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
-        <maml:name>Get-EtcdRun</maml:name>
+        <maml:name>Get-EtcdRunJournal</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
@@ -7331,7 +8215,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Who works on the hosts now ----------</maml:title>
-        <dev:code>$topology | Get-EtcdRun | Where-Object State -eq Running</dev:code>
+        <dev:code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</dev:code>
         <dev:remarks>
           <maml:para>The holder of each host's lock, if there is one.</maml:para>
           <maml:para></maml:para>
@@ -7339,111 +8223,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Where the last run ended ----------</maml:title>
-        <dev:code>$topology | Get-EtcdRun -Newest 1 | Format-List State, Owner, StepInFlight, Steps</dev:code>
+        <dev:code>$topology | Get-EtcdRunJournal -Newest 1 | Format-List State, Owner, StepInFlight, Steps</dev:code>
         <dev:remarks>
           <maml:para>The newest run of each host, with its steps and the one it was in.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Get-EtcdSnapshot</command:name>
-      <command:verb>Get</command:verb>
-      <command:noun>EtcdSnapshot</command:noun>
-      <maml:description>
-        <maml:para>Shows the backups in a folder, the newest first: whose they are, and whether they are verified and complete.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>What Backup-EtcdCluster wrote down is told, and the files' sizes are looked at. Test-EtcdSnapshot reads a snapshot again. Other files are no backups, also where they are snapshots.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdSnapshot</maml:name>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>Folders; wildcards are allowed. Default: the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>the current location</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>Folders; wildcards are allowed. Default: the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>the current location</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>System.String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdBackup</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: See what there is ----------</maml:title>
-        <dev:code>Get-EtcdSnapshot ./backups</dev:code>
-        <dev:remarks>
-          <maml:para>One row a backup.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Is there a good backup of today? ----------</maml:title>
-        <dev:code>[bool](Get-EtcdSnapshot ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</dev:code>
-        <dev:remarks>
-          <maml:para>For monitoring.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -7487,7 +8269,7 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdSshHostKey</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology: the hosts of all its members.</maml:para>
@@ -7553,7 +8335,7 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology: the hosts of all its members.</maml:para>
@@ -7758,195 +8540,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Get-EtcdTopology</command:name>
-      <command:verb>Get</command:verb>
-      <command:noun>EtcdTopology</command:noun>
-      <maml:description>
-        <maml:para>Shows what is known of a cluster's members before it exists: their IDs and the cluster's, their URLs, their image.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>etcd hashes a member's peer URLs and the initial-cluster-token into its ID, and the members' IDs into the cluster's, so that both can be compared with what etcdctl, a log or Test-EtcdClusterHealth says. A cluster keeps the ID of its founding; a member that is added later has an ID nobody can compute.</maml:para>
-      <maml:para>The topology is a topology from the pipeline, a file, or, by default, the one the staging folder belongs to. A topology whose token is still to be made has no IDs yet; the staging folder's token is taken where there is one. Each row binds to every other cmdlet.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdTopology</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdTopology</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>Topology files; wildcards are allowed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdTopology</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>Topology files; wildcards are allowed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdMemberIdentity</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>What a member will be called and where it will be reached, known before it exists.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: IDs of a staging folder's cluster ----------</maml:title>
-        <dev:code>Get-EtcdTopology</dev:code>
-        <dev:remarks>
-          <maml:para>One row a member of the cluster that ./etcd-staging belongs to.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Go on with a cluster when only its staging folder is left ----------</maml:title>
-        <dev:code>Get-EtcdTopology -StagingPath ./etcd-staging | Test-EtcdClusterHealth</dev:code>
-        <dev:remarks>
-          <maml:para>The health of every member.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 3: IDs of a topology file ----------</maml:title>
-        <dev:code>Get-EtcdTopology -Path ./etcd.yaml | Select-Object Member, MemberId, ClusterId</dev:code>
-        <dev:remarks>
-          <maml:para>Reads and checks the file.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Import-EtcdCertificate</command:name>
       <command:verb>Import</command:verb>
       <command:noun>EtcdCertificate</command:noun>
@@ -7959,6 +8552,174 @@
       <maml:para>A member whose four certificates are there gives an EtcdCertificateSet, as New-EtcdCertificateSet does, for the next step. Of a member that still lacks some, the certificates that were imported are given, with a warning that names the others.</maml:para>
     </maml:description>
     <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Import-EtcdCertificate</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="1" aliases="none">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>Files with signed certificates, PEM; wildcards are allowed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Force</maml:name>
+          <maml:description>
+            <maml:para>Replaces a certificate that is there and right by the one given.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Import-EtcdCertificate</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
+          <maml:name>LiteralPath</maml:name>
+          <maml:description>
+            <maml:para>Files with signed certificates, taken literally.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Force</maml:name>
+          <maml:description>
+            <maml:para>Replaces a certificate that is there and right by the one given.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Import-EtcdCertificate</maml:name>
         <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="0" aliases="none">
@@ -8043,105 +8804,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Import-EtcdCertificate</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
-          <maml:name>LiteralPath</maml:name>
-          <maml:description>
-            <maml:para>Files with signed certificates, taken literally.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
-          <maml:description>
-            <maml:para>Replaces a certificate that is there and right by the one given.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="0" aliases="none">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>Files with signed certificates, PEM; wildcards are allowed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -8149,6 +8814,18 @@
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="False" position="1" aliases="none">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files with signed certificates, PEM; wildcards are allowed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -8358,7 +9035,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
+          <maml:name>ReplaceCa</maml:name>
           <maml:description>
             <maml:para>Replaces another authority that the staging folder holds.</maml:para>
           </maml:description>
@@ -8442,7 +9119,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
+        <maml:name>ReplaceCa</maml:name>
         <maml:description>
           <maml:para>Replaces another authority that the staging folder holds.</maml:para>
         </maml:description>
@@ -8549,126 +9226,6 @@
       <command:syntaxItem>
         <maml:name>Import-EtcdCluster</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>SshTarget</maml:name>
-          <maml:description>
-            <maml:para>One host of the cluster: [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdSshTarget</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder to make. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubernetesVersion</maml:name>
-          <maml:description>
-            <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have. Ignored with -Refresh.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>found on the hosts</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>IncludeCaKey</maml:name>
-          <maml:description>
-            <maml:para>Copies the CA's private key, too, from the host that has it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are looked at at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Import-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</maml:para>
@@ -8797,6 +9354,126 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Import-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>SshTarget</maml:name>
+          <maml:description>
+            <maml:para>One host of the cluster: [user@]host[:port], or what New-EtcdSshTarget makes.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdSshTarget</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder to make. Default: etcd-staging beside the topology's file, else in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubernetesVersion</maml:name>
+          <maml:description>
+            <maml:para>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have. Ignored with -Refresh.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>found on the hosts</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>IncludeCaKey</maml:name>
+          <maml:description>
+            <maml:para>Copies the CA's private key, too, from the host that has it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are looked at at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
     </command:syntax>
     <command:parameters>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
@@ -8811,7 +9488,7 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</maml:para>
@@ -9447,7 +10124,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Force or -Confirm:$false is given. It then checks the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and changes nothing.</maml:para>
+      <maml:para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Confirm:$false is given. It then checks the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and changes nothing.</maml:para>
       <maml:para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy, the error has the last lines of its log.</maml:para>
       <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
@@ -9484,28 +10161,28 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>KubeletTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the cluster has to become healthy.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHostCheck</maml:name>
@@ -9522,17 +10199,6 @@
           <maml:name>DisableBootstrap</maml:name>
           <maml:description>
             <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
-          <maml:description>
-            <maml:para>Asks nothing. What would stop the running cluster is refused all the same.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9673,28 +10339,28 @@
         <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>KubeletTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
+        <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the cluster has to become healthy.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipHostCheck</maml:name>
@@ -9712,18 +10378,6 @@
         <maml:name>DisableBootstrap</maml:name>
         <maml:description>
           <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
-        <maml:description>
-          <maml:para>Asks nothing. What would stop the running cluster is refused all the same.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9931,16 +10585,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds the pull may take.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>600</dev:defaultValue>
+          <dev:defaultValue>10m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -10052,16 +10706,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds the pull may take.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>600</dev:defaultValue>
+        <dev:defaultValue>10m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -10193,7 +10847,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Pull over a slow connection ----------</maml:title>
-        <dev:code>$topology | Install-EtcdImage -Member infra1 -TimeoutSec 1200</dev:code>
+        <dev:code>$topology | Install-EtcdImage -Member infra1 -Timeout 1200</dev:code>
         <dev:remarks>
           <maml:para>Allows 20 minutes for the pull on one host.</maml:para>
           <maml:para></maml:para>
@@ -10250,16 +10904,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>KubeletTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the kubelet has to come up.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -10273,16 +10927,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -10394,16 +11048,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>KubeletTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the kubelet has to come up.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
+        <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -10418,16 +11072,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -10670,16 +11324,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -10839,16 +11493,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each restart, and to become healthy again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -11049,28 +11703,28 @@
           <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>KubeletTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -11169,28 +11823,28 @@
         <dev:defaultValue>16</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>KubeletTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
+        <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -11337,7 +11991,7 @@
       <maml:para>They are read through each host's SSH connection: etcd tells them on the host only (http://127.0.0.1:2381/metrics). Nothing is changed.</maml:para>
       <maml:para>Limits of etcd's FAQ, in 99 of 100 cases: an entry of the log is on the disk within 10 ms (LogSync), a batch in the database within 25 ms (DatabaseCommit). What is slower makes leaders change; a faster disk of its own for etcd helps.</maml:para>
       <maml:para>Limits of the alerts that etcd's project maintains (contrib/mixin): 150 ms to another member and back (PeerRoundTrip), 4 changes of the leader and 5 failed writes in 15 minutes, 95 % of the quota (DatabaseSize; see Optimize-EtcdDatabase). For writes that wait, and requests that took too long, there is none: they should not grow.</maml:para>
-      <maml:para>What is counted is counted since etcd's start, and shown as the average of 15 minutes. -IntervalSec measures anew.</maml:para>
+      <maml:para>What is counted is counted since etcd's start, and shown as the average of 15 minutes. -Interval measures anew.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -11355,16 +12009,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>IntervalSec</maml:name>
+          <maml:name>Interval</maml:name>
           <maml:description>
             <maml:para>Seconds to measure. Default: what was counted since etcd's start.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>0</dev:defaultValue>
+          <dev:defaultValue>0s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -11454,16 +12108,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>IntervalSec</maml:name>
+        <maml:name>Interval</maml:name>
         <maml:description>
           <maml:para>Seconds to measure. Default: what was counted since etcd's start.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>0</dev:defaultValue>
+        <dev:defaultValue>0s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -11571,7 +12225,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: How fast are the disks now? ----------</maml:title>
-        <dev:code>$topology | Measure-EtcdCluster -IntervalSec 10 | Where-Object Metric -eq LogSync</dev:code>
+        <dev:code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq LogSync</dev:code>
         <dev:remarks>
           <maml:para>Of the next ten seconds, one row a member.</maml:para>
           <maml:para></maml:para>
@@ -11684,18 +12338,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -11805,18 +12447,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -11907,393 +12537,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Move-EtcdMember</command:name>
-      <command:verb>Move</command:verb>
-      <command:noun>EtcdMember</command:noun>
-      <maml:description>
-        <maml:para>Brings a member to another address of its host, with the data it has, and one restart.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>Give the host the new address beside the old one first, and let SSH know its key there (Get-EtcdSshHostKey). The others must reach it, which is tried. Then the member's certificates get the new address, its peers are told, and it restarts there; the others run on. It is refused where too few others would serve meanwhile. To go on with an interrupted move, run the same command again.</maml:para>
-      <maml:para>API servers that name the member's old client URL in --etcd-servers lose it with the restart and go on with the others: give them the new one (Update-EtcdExternalConfig), and then take the old address off the host. Until the next renewal the certificates name both. Move one member after the other: of a cluster whose addresses all changed at once none finds another.</maml:para>
-      <maml:para>A member with a DNS name or an SSH target of its own keeps them. Where the CA's key is elsewhere, renew the certificates first: Update-EtcdCertificate -AddSan.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Move-EtcdMember</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>The IPv4 or IPv6 address that the member's host has now, too.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowQuorumLoss</maml:name>
-          <maml:description>
-            <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Address</maml:name>
-        <maml:description>
-          <maml:para>The IPv4 or IPv6 address that the member's host has now, too.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowQuorumLoss</maml:name>
-        <maml:description>
-          <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
-        <maml:description>
-          <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many hosts are worked on at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Another address for one member ----------</maml:title>
-        <dev:code>$topology = ($topology | Move-EtcdMember -Member infra1 -Address 10.0.1.7).Topology</dev:code>
-        <dev:remarks>
-          <maml:para>Asks first, and ends when the member serves there. The topology that comes back has the new address.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>New-EtcdCertificateAuthority</command:name>
       <command:verb>New</command:verb>
       <command:noun>EtcdCertificateAuthority</command:noun>
@@ -12319,18 +12562,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -12379,18 +12610,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -12491,7 +12710,7 @@
     </command:details>
     <maml:description>
       <maml:para>Beside the place of each certificate in the member's staging folder a .csr (PKCS#10) is written, with the subject, names and key usages kubeadm would give the certificate. Private keys stay in the staging folder. Import-EtcdCertificate takes what the CA signed; Import-EtcdCertificateAuthority without -KeyPath takes the CA's own certificate, before or after.</maml:para>
-      <maml:para>Keys and requests that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another request's) is an error that names the file and every difference; -Force makes it anew, with a new key, and removes the certificate of the old one.</maml:para>
+      <maml:para>Keys and requests that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another request's) is an error that names the file and every difference; -Reissue makes it anew, with a new key, and removes the certificate of the old one.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -12509,7 +12728,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
+          <maml:name>Reissue</maml:name>
           <maml:description>
             <maml:para>Makes keys and requests that are not right anew.</maml:para>
           </maml:description>
@@ -12581,7 +12800,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
+        <maml:name>Reissue</maml:name>
         <maml:description>
           <maml:para>Makes keys and requests that are not right anew.</maml:para>
         </maml:description>
@@ -12703,7 +12922,7 @@
     </command:details>
     <maml:description>
       <maml:para>etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client, signed by the staging folder's CA. Keys are made in parallel. A folder that has no CA and no certificates yet gets a new CA first.</maml:para>
-      <maml:para>Certificates that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another certificate's, another CA, expired) is an error that names the file and every difference, where kubeadm would reuse it in silence; -Force makes it anew.</maml:para>
+      <maml:para>Certificates that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another certificate's, another CA, expired) is an error that names the file and every difference, where kubeadm would reuse it in silence; -Reissue makes it anew.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -12721,7 +12940,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
+          <maml:name>Reissue</maml:name>
           <maml:description>
             <maml:para>Makes leaf certificates that are not right anew.</maml:para>
           </maml:description>
@@ -12793,7 +13012,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
+        <maml:name>Reissue</maml:name>
         <maml:description>
           <maml:para>Makes leaf certificates that are not right anew.</maml:para>
         </maml:description>
@@ -12928,6 +13147,126 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>New-EtcdExternalConfig</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>The file, taken literally. Without it no file is written and the text is in the result's Content.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>no file</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubernetesVersion</maml:name>
+          <maml:description>
+            <maml:para>The control plane's Kubernetes version. Default: the topology's.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the topology's</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ApiVersion</maml:name>
+          <maml:description>
+            <maml:para>kubeadm API version, v1beta3 or v1beta4. Default: the newest that kubeadm of the Kubernetes version reads.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the newest that kubeadm of the version reads</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaFile</maml:name>
+          <maml:description>
+            <maml:para>etcd's CA certificate on the control-plane host.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/pki/etcd/ca.crt</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertFile</maml:name>
+          <maml:description>
+            <maml:para>The API server's client certificate on the control-plane host.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/pki/apiserver-etcd-client.crt</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyFile</maml:name>
+          <maml:description>
+            <maml:para>The client certificate's key on the control-plane host.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>/etc/kubernetes/pki/apiserver-etcd-client.key</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Force</maml:name>
+          <maml:description>
+            <maml:para>Replaces a file that is there and differs.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>New-EtcdExternalConfig</maml:name>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
@@ -13048,19 +13387,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The file, taken literally. Without it no file is written and the text is in the result's Content.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>no file</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
@@ -13071,6 +13398,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>The file, taken literally. Without it no file is written and the text is in the result's Content.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>no file</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
@@ -14900,7 +15239,7 @@
             <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>0.06666666666666667h</dev:defaultValue>
+          <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExtraArg</maml:name>
@@ -15375,7 +15714,7 @@
             <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>0.06666666666666667h</dev:defaultValue>
+          <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExtraArg</maml:name>
@@ -15827,7 +16166,7 @@
           <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>0.06666666666666667h</dev:defaultValue>
+        <dev:defaultValue>4m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ExtraArg</maml:name>
@@ -16204,16 +16543,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PauseSec</maml:name>
+          <maml:name>Pause</maml:name>
           <maml:description>
             <maml:para>Seconds between two members, in which clients that were kept waiting catch up.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -16227,16 +16566,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -16384,16 +16723,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>PauseSec</maml:name>
+        <maml:name>Pause</maml:name>
         <maml:description>
           <maml:para>Seconds between two members, in which clients that were kept waiting catch up.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
+        <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -16408,16 +16747,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -16585,7 +16924,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The encrypted file lies beside the snapshot and has .cms behind its name; the snapshot stays as it is. Delete it where the encrypted one is to be the only one. A snapshot that is damaged is refused. The SHA-256 of an encrypted backup is recorded in its backup.json, so that Remove-EtcdSnapshot can verify it without a key.</maml:para>
+      <maml:para>The encrypted file lies beside the snapshot and has .cms behind its name; the snapshot stays as it is. Delete it where the encrypted one is to be the only one. A snapshot that is damaged is refused. The SHA-256 of an encrypted backup is recorded in its backup.json, so that Remove-EtcdBackup can verify it without a key.</maml:para>
       <maml:para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot opens it, whatever its size; so does openssl cms -decrypt -binary -inform DER, which takes minutes and three times the memory where a snapshot has a gigabyte.</maml:para>
       <maml:para>Anyone can encrypt to a certificate: that a file opens does not prove who wrote it.</maml:para>
     </maml:description>
@@ -16715,7 +17054,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Encrypt every backup that is not yet ----------</maml:title>
-        <dev:code>Get-EtcdSnapshot ./backups | Where-Object { -not $_.IsEncrypted -and -not (Test-Path "$($_.Path).cms") } | Protect-EtcdSnapshot -CertificatePath ./safe.crt</dev:code>
+        <dev:code>Get-EtcdBackup ./backups | Where-Object { -not $_.IsEncrypted -and -not (Test-Path "$($_.Path).cms") } | Protect-EtcdSnapshot -CertificatePath ./safe.crt</dev:code>
         <dev:remarks>
           <maml:para>The key to safe.crt is needed to read them, and is best kept elsewhere.</maml:para>
           <maml:para></maml:para>
@@ -16752,7 +17091,7 @@
     </command:details>
     <maml:description>
       <maml:para>No workstation is needed for it. At each time the leader's host saves the data, checks it, and records that in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no leader. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is not taken.</maml:para>
-      <maml:para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdSnapshot brings the newest to the workstation, as whole backups.</maml:para>
+      <maml:para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdBackup brings the newest to the workstation, as whole backups.</maml:para>
       <maml:para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</maml:para>
       <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</maml:para>
       <maml:para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
@@ -16777,9 +17116,9 @@
           <maml:description>
             <maml:para>The time from one backup to the next. The hosts take turns within it, and each may be late by a twelfth of it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>String</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>the topology's, or 6h</dev:defaultValue>
@@ -16910,9 +17249,9 @@
         <maml:description>
           <maml:para>The time from one backup to the next. The hosts take turns within it, and each may be late by a twelfth of it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>String</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>the topology's, or 6h</dev:defaultValue>
@@ -17087,407 +17426,9 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Remove-EtcdMember</command:name>
+      <command:name>Remove-EtcdBackup</command:name>
       <command:verb>Remove</command:verb>
-      <command:noun>EtcdMember</command:noun>
-      <maml:description>
-        <maml:para>Removes a member from a running cluster for good, and takes it off its host.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
-      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted between the two steps, run it again, or run Start-EtcdMember.</maml:para>
-      <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
-      <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
-      <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
-      <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Remove-EtcdMember</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>MemberId</maml:name>
-          <maml:description>
-            <maml:para>ID, in hex, of a member that the topology does not have.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>MemberId</maml:name>
-        <maml:description>
-          <maml:para>ID, in hex, of a member that the topology does not have.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FinishUpgrade</maml:name>
-        <maml:description>
-          <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
-        <maml:description>
-          <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many hosts are worked on at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: From five members to three ----------</maml:title>
-        <dev:code>'infra4', 'infra3' | ForEach-Object { $topology = ($topology | Remove-EtcdMember -Member $_).Topology }</dev:code>
-        <dev:remarks>
-          <maml:para>One after the other; each asks first.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: A member that no topology has ----------</maml:title>
-        <dev:code>$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269</dev:code>
-        <dev:remarks>
-          <maml:para>Somebody added it by etcdctl; Get-EtcdMember showed it as NotInTopology.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Remove-EtcdSnapshot</command:name>
-      <command:verb>Remove</command:verb>
-      <command:noun>EtcdSnapshot</command:noun>
+      <command:noun>EtcdBackup</command:noun>
       <maml:description>
         <maml:para>Removes old backups from a folder, by how many are to stay.</maml:para>
       </maml:description>
@@ -17499,7 +17440,7 @@
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
-        <maml:name>Remove-EtcdSnapshot</maml:name>
+        <maml:name>Remove-EtcdBackup</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
@@ -17718,7 +17659,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: See what would go ----------</maml:title>
-        <dev:code>Remove-EtcdSnapshot ./backups -KeepHourly 24 -KeepDaily 7 -KeepWeekly 4 -WhatIf</dev:code>
+        <dev:code>Remove-EtcdBackup ./backups -KeepHourly 24 -KeepDaily 7 -KeepWeekly 4 -WhatIf</dev:code>
         <dev:remarks>
           <maml:para>Nothing is removed.</maml:para>
           <maml:para></maml:para>
@@ -17726,9 +17667,378 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Keep the last ten ----------</maml:title>
-        <dev:code>Remove-EtcdSnapshot ./backups -KeepLast 10</dev:code>
+        <dev:code>Remove-EtcdBackup ./backups -KeepLast 10</dev:code>
         <dev:remarks>
           <maml:para>Asks about each.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Remove-EtcdMember</command:name>
+      <command:verb>Remove</command:verb>
+      <command:noun>EtcdMember</command:noun>
+      <maml:description>
+        <maml:para>Removes a member from a running cluster for good, and takes it off its host.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve, and under the alarm Corrupt for a member that serves the data which most have. On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</maml:para>
+      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted between the two steps, run it again, or run Start-EtcdMember.</maml:para>
+      <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
+      <maml:para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</maml:para>
+      <maml:para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not touched.</maml:para>
+      <maml:para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API servers learn of it by Update-EtcdExternalConfig.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-EtcdMember</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>MemberId</maml:name>
+          <maml:description>
+            <maml:para>ID, in hex, of a member that the topology does not have.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the cluster to allow the removal, and to become healthy after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>MemberId</maml:name>
+        <maml:description>
+          <maml:para>ID, in hex, of a member that the topology does not have.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FinishUpgrade</maml:name>
+        <maml:description>
+          <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>HealthTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for the cluster to allow the removal, and to become healthy after it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>2m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>How many hosts are worked on at the same time.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Asks before anything is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: From five members to three ----------</maml:title>
+        <dev:code>'infra4', 'infra3' | ForEach-Object { $topology = ($topology | Remove-EtcdMember -Member $_).Topology }</dev:code>
+        <dev:remarks>
+          <maml:para>One after the other; each asks first.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: A member that no topology has ----------</maml:title>
+        <dev:code>$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269</dev:code>
+        <dev:remarks>
+          <maml:para>Somebody added it by etcdctl; Get-EtcdMember showed it as NotInTopology.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -18021,391 +18331,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Rename-EtcdMember</command:name>
-      <command:verb>Rename</command:verb>
-      <command:noun>EtcdMember</command:noun>
-      <maml:description>
-        <maml:para>Gives a member of a running cluster another name, with one restart.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>Its ID, address and data stay. New certificates name it as it is called then; the staging folder's files of the old name go, and the other hosts' kubeadmcfg.yaml follows. It is refused where too few others would serve meanwhile. An interrupted renaming is gone on with by the same command.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Rename-EtcdMember</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>NewName</maml:name>
-          <maml:description>
-            <maml:para>The new name: an RFC 1123 subdomain in lower case.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowQuorumLoss</maml:name>
-          <maml:description>
-            <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>NewName</maml:name>
-        <maml:description>
-          <maml:para>The new name: an RFC 1123 subdomain in lower case.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowQuorumLoss</maml:name>
-        <maml:description>
-          <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
-        <maml:description>
-          <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many hosts are worked on at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Call infra2 by another name ----------</maml:title>
-        <dev:code>$topology = ($topology | Rename-EtcdMember -Member infra2 -NewName etcd-c).Topology</dev:code>
-        <dev:remarks>
-          <maml:para>Asks first, and ends when the member serves by its new name. The topology that comes back has it.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Repair-EtcdMember</command:name>
       <command:verb>Repair</command:verb>
       <command:noun>EtcdMember</command:noun>
@@ -18460,16 +18385,16 @@
           <dev:defaultValue>as before, at the new address if there is one</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CatchUpTimeoutSec</maml:name>
+          <maml:name>CatchUpTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the member has to get the cluster's data.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>600</dev:defaultValue>
+          <dev:defaultValue>10m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipSnapshot</maml:name>
@@ -18511,16 +18436,16 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -18656,16 +18581,16 @@
         <dev:defaultValue>as before, at the new address if there is one</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CatchUpTimeoutSec</maml:name>
+        <maml:name>CatchUpTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the member has to get the cluster's data.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>600</dev:defaultValue>
+        <dev:defaultValue>10m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipSnapshot</maml:name>
@@ -18704,16 +18629,16 @@
         <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -18911,16 +18836,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19044,16 +18969,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -19234,7 +19159,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -19243,8 +19168,8 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="SnapshotPath">
-          <maml:name>Snapshot</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SnapshotPath</maml:name>
           <maml:description>
             <maml:para>The snapshot, a file on this machine.</maml:para>
           </maml:description>
@@ -19255,14 +19180,14 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
             <maml:para>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
-            <maml:name>String</maml:name>
+            <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -19280,9 +19205,20 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowUnproven</maml:name>
+          <maml:name>SkipHashCheck</maml:name>
           <maml:description>
-            <maml:para>Takes also a file without its seal, such as a copied member/snap/db, and one of members at other addresses, with their staging folder.</maml:para>
+            <maml:para>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's --skip-hash-check. A damaged file is still refused.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowForeignSnapshot</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging folder that belongs to another cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19302,16 +19238,789 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
             <maml:name>Int32</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+          <maml:name>Backup</maml:name>
+          <maml:description>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Without -Topology, the command uses the topology that was saved with the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdBackup</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>Members whose hosts are gone for good. Less than half may be.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's --skip-hash-check. A damaged file is still refused.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowForeignSnapshot</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging folder that belongs to another cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FromMember</maml:name>
+          <maml:description>
+            <maml:para>The member whose data is taken for all.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>Members whose hosts are gone for good. Less than half may be.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SnapshotPath</maml:name>
+        <maml:description>
+          <maml:para>The snapshot, a file on this machine.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+        <maml:name>Backup</maml:name>
+        <maml:description>
+          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Without -Topology, the command uses the topology that was saved with the backup.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdBackup</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FromMember</maml:name>
+        <maml:description>
+          <maml:para>The member whose data is taken for all.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterName</maml:name>
+        <maml:description>
+          <maml:para>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>LostMember</maml:name>
+        <maml:description>
+          <maml:para>Members whose hosts are gone for good. Less than half may be.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SkipHashCheck</maml:name>
+        <maml:description>
+          <maml:para>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's --skip-hash-check. A damaged file is still refused.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowForeignSnapshot</maml:name>
+        <maml:description>
+          <maml:para>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging folder that belongs to another cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowOldRevision</maml:name>
+        <maml:description>
+          <maml:para>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>HealthTimeout</maml:name>
+        <maml:description>
+          <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>2m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>How many hosts are worked on at the same time.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Asks before anything is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+        </maml:description>
+      </command:inputType>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdBackup</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: All hosts were lost and set up anew ----------</maml:title>
+        <dev:code>$topology | Restore-EtcdCluster -SnapshotPath ./prod-2026-12-23.db -ClusterName prod</dev:code>
+        <dev:remarks>
+          <maml:para>Asks once more, and ends when all members serve what the snapshot has.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: One of three members still has its data ----------</maml:title>
+        <dev:code>$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod -LostMember infra2</dev:code>
+        <dev:remarks>
+          <maml:para>The host of infra2 is gone; Repair-EtcdMember brings its member back once there is another one.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Set-EtcdMember</command:name>
+      <command:verb>Set</command:verb>
+      <command:noun>EtcdMember</command:noun>
+      <maml:description>
+        <maml:para>Changes the address or the name of a member: move or rename it, with its data and one restart.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps its ID and its data, gets new certificates, and restarts once. The other members do not restart.</maml:para>
+      <maml:para>The command is refused if the other members would not keep a quorum during the restart. If it is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Set-EtcdMember</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>The new IPv4 or IPv6 address. The member's host must already have it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowQuorumLoss</maml:name>
+          <maml:description>
+            <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StaleData</maml:name>
+          <maml:description>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdStaleData</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19409,7 +20118,7 @@
         </command:parameter>
       </command:syntaxItem>
       <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
+        <maml:name>Set-EtcdMember</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
@@ -19423,45 +20132,21 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FromMember</maml:name>
+          <maml:name>NewName</maml:name>
           <maml:description>
-            <maml:para>The member whose data is taken for all.</maml:para>
+            <maml:para>The new name: an RFC 1123 subdomain in lower case.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>Members whose hosts are gone for good. Less than half may be.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
+          <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</maml:para>
+            <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19470,16 +20155,33 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>EtcdStaleData</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19590,10 +20292,10 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="SnapshotPath">
-        <maml:name>Snapshot</maml:name>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Address</maml:name>
         <maml:description>
-          <maml:para>The snapshot, a file on this machine.</maml:para>
+          <maml:para>The new IPv4 or IPv6 address. The member's host must already have it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -19603,45 +20305,21 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FromMember</maml:name>
+        <maml:name>NewName</maml:name>
         <maml:description>
-          <maml:para>The member whose data is taken for all.</maml:para>
+          <maml:para>The new name: an RFC 1123 subdomain in lower case.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterName</maml:name>
-        <maml:description>
-          <maml:para>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by commas.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>LostMember</maml:name>
-        <maml:description>
-          <maml:para>Members whose hosts are gone for good. Less than half may be.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowUnproven</maml:name>
+        <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Takes also a file without its seal, such as a copied member/snap/db, and one of members at other addresses, with their staging folder.</maml:para>
+          <maml:para>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19651,28 +20329,28 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowOldRevision</maml:name>
+        <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</maml:para>
+          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
         </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
-          <maml:name>SwitchParameter</maml:name>
+          <maml:name>EtcdStaleData</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
+        <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>Seconds the restored cluster has to become healthy, and each API server has to restart.</maml:para>
+          <maml:para>Seconds the running cluster has to allow each change, and to serve again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -19795,18 +20473,18 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: All hosts were lost and set up anew ----------</maml:title>
-        <dev:code>$topology | Restore-EtcdCluster -Snapshot ./prod-2026-12-23.db -ClusterName prod</dev:code>
+        <maml:title>---------- Example 1: Change the address of a member ----------</maml:title>
+        <dev:code>$topology = ($topology | Set-EtcdMember -Member infra1 -Address 10.0.1.7).Topology</dev:code>
         <dev:remarks>
-          <maml:para>Asks once more, and ends when all members serve what the snapshot has.</maml:para>
+          <maml:para>The host must already have the new address. The returned topology has the new address.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: One of three members still has its data ----------</maml:title>
-        <dev:code>$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod -LostMember infra2</dev:code>
+        <maml:title>---------- Example 2: Rename a member ----------</maml:title>
+        <dev:code>$topology = ($topology | Set-EtcdMember -Member infra2 -NewName etcd-c).Topology</dev:code>
         <dev:remarks>
-          <maml:para>The host of infra2 is gone; Repair-EtcdMember brings its member back once there is another one.</maml:para>
+          <maml:para>The command finishes when the member is healthy under its new name.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -19881,16 +20559,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds a cluster has to answer. A member has two fifths of it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
+          <dev:defaultValue>10s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19992,16 +20670,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds a cluster has to answer. A member has two fifths of it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
+        <dev:defaultValue>10s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -20153,16 +20831,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -20274,16 +20952,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -20474,16 +21152,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -20607,16 +21285,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -20778,8 +21456,8 @@
     <maml:description>
       <maml:para>Each endpoint is asked over gRPC with mutual TLS: a linearizable read, the alarms, the status. One row an endpoint; an endpoint that does not answer is a row that says why. An alarm of one member makes every endpoint unhealthy, as in etcdctl. Format-Table -View Status shows what etcdctl endpoint status does: IDs, raft term and index, size.</maml:para>
       <maml:para>Any etcd 3 is asked for what it has: 3.6 tells the quota and the storage's version too, and a server without alarms raises none.</maml:para>
-      <maml:para>The healthcheck-client certificate of the staging folder is used, with -Client ApiServer the API servers' one, or the files named. With -ThroughSsh the client port is reached through each host's SSH connection, for workstations that port 2379 is closed to; with -From every member is reached from one host, such as a control plane's, so that its way to the members is tested. No port opens on the workstation for it. Logging in counts towards -CommandTimeoutSec; with -Wait a login that takes longer goes on into the next round.</maml:para>
-      <maml:para>A member that runs in another cluster than the topology founds gets a warning that says what that means: a data directory of an older cluster, or members that were removed since. It is told by the cluster IDs, which Get-EtcdTopology shows, and does not make an endpoint unhealthy. etcd answers no client before its cluster has a leader, so that one stray member of a larger old cluster is a row without IDs.</maml:para>
+      <maml:para>The healthcheck-client certificate of the staging folder is used, with -Client ApiServer the API servers' one, or the files named. With -ThroughSsh the client port is reached through each host's SSH connection, for workstations that port 2379 is closed to; with -From every member is reached from one host, such as a control plane's, so that its way to the members is tested. No port opens on the workstation for it. Logging in counts towards -CommandTimeout; with -Wait a login that takes longer goes on into the next round.</maml:para>
+      <maml:para>A member that runs in another cluster than the topology founds gets a warning that says what that means: a data directory of an older cluster, or members that were removed since. It is told by the cluster IDs, which Get-EtcdMemberIdentity shows, and does not make an endpoint unhealthy. etcd answers no client before its cluster has a leader, so that one stray member of a larger old cluster is a row without IDs.</maml:para>
       <maml:para>A learner is a member without a vote that still catches up. It is healthy while it follows a leader; the column Role tells how far it is.</maml:para>
       <maml:para>A member whose server certificate ends within 30 days gets a warning, too; CertificateNotAfter tells when.</maml:para>
     </maml:description>
@@ -20801,7 +21479,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Wait</maml:name>
           <maml:description>
-            <maml:para>Asks again until every endpoint is healthy or -TimeoutSec is over.</maml:para>
+            <maml:para>Asks again until every endpoint is healthy or -Timeout is over.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20810,28 +21488,28 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>Seconds that -Wait waits.</maml:para>
+            <maml:para>How long to wait for all members to become healthy. This parameter implies -Wait.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CommandTimeoutSec</maml:name>
+          <maml:name>CommandTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds one endpoint has to answer, connecting and logging in over SSH included.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>5</dev:defaultValue>
+          <dev:defaultValue>5s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
@@ -20997,7 +21675,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Wait</maml:name>
           <maml:description>
-            <maml:para>Asks again until every endpoint is healthy or -TimeoutSec is over.</maml:para>
+            <maml:para>Asks again until every endpoint is healthy or -Timeout is over.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21006,28 +21684,28 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>Seconds that -Wait waits.</maml:para>
+            <maml:para>How long to wait for all members to become healthy. This parameter implies -Wait.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CommandTimeoutSec</maml:name>
+          <maml:name>CommandTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds one endpoint has to answer, connecting and logging in over SSH included.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>5</dev:defaultValue>
+          <dev:defaultValue>5s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
@@ -21194,7 +21872,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Wait</maml:name>
         <maml:description>
-          <maml:para>Asks again until every endpoint is healthy or -TimeoutSec is over.</maml:para>
+          <maml:para>Asks again until every endpoint is healthy or -Timeout is over.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21204,28 +21882,28 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
-          <maml:para>Seconds that -Wait waits.</maml:para>
+          <maml:para>How long to wait for all members to become healthy. This parameter implies -Wait.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CommandTimeoutSec</maml:name>
+        <maml:name>CommandTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds one endpoint has to answer, connecting and logging in over SSH included.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>5</dev:defaultValue>
+        <dev:defaultValue>5s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
@@ -21402,7 +22080,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Wait for a cluster that is starting ----------</maml:title>
-        <dev:code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -TimeoutSec 300 -ThroughSsh</dev:code>
+        <dev:code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300 -ThroughSsh</dev:code>
         <dev:remarks>
           <maml:para>Waits until all are healthy, through SSH.</maml:para>
           <maml:para></maml:para>
@@ -23141,7 +23819,7 @@
     </command:details>
     <maml:description>
       <maml:para>Every byte is checked against the SHA-256 at the file's end, which etcdctl snapshot status does not look at, and every page of the database. Verified: it is what etcd wrote. Unsealed: the database is whole, but has no SHA-256, as one that was copied out of a data directory. Invalid: Findings says what is wrong, and where.</maml:para>
-      <maml:para>With -Live the members of the running cluster are asked for their own hash of the same revision. LiveProof is then Proven, Different, or NoLongerPossible where they have compacted that revision since, which says nothing against the file.</maml:para>
+      <maml:para>With -Topology the members of the running cluster are asked for their own hash of the same revision. LiveProof is then Proven, Different, or NoLongerPossible where they have compacted that revision since, which says nothing against the file.</maml:para>
       <maml:para>With -Boot an etcd is started with the data on a member's host, beside the member, by that host's own program. It is asked for hash and keys, takes a write, and is ended; nothing of it stays there. Nobody reaches it but root on that host, and the member does not notice. /var/lib there needs twice the snapshot's size and 1 GiB.</maml:para>
       <maml:para>Format-List shows all there is: the hashes as snapshot status and endpoint hashkv tell them, members, alarms, versions.</maml:para>
     </maml:description>
@@ -23161,7 +23839,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Live</maml:name>
+          <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology of the running cluster whose members are asked for their hash.</maml:para>
           </maml:description>
@@ -23175,7 +23853,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Boot</maml:name>
           <maml:description>
-            <maml:para>Also starts an etcd with the data on the host of a member of -Live, and ends it again.</maml:para>
+            <maml:para>Also starts an etcd with the data on the host of a member of -Topology, and ends it again.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23222,7 +23900,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Gives one Boolean instead of rows: true when every file is verified, with -Live LiveProof is not Different, and with -Boot etcd served its data.</maml:para>
+            <maml:para>Gives one Boolean instead of rows: true when every file is verified, with -Topology LiveProof is not Different, and with -Boot etcd served its data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23268,7 +23946,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Live</maml:name>
+          <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology of the running cluster whose members are asked for their hash.</maml:para>
           </maml:description>
@@ -23282,7 +23960,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Boot</maml:name>
           <maml:description>
-            <maml:para>Also starts an etcd with the data on the host of a member of -Live, and ends it again.</maml:para>
+            <maml:para>Also starts an etcd with the data on the host of a member of -Topology, and ends it again.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23329,7 +24007,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Gives one Boolean instead of rows: true when every file is verified, with -Live LiveProof is not Different, and with -Boot etcd served its data.</maml:para>
+            <maml:para>Gives one Boolean instead of rows: true when every file is verified, with -Topology LiveProof is not Different, and with -Boot etcd served its data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23387,7 +24065,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Live</maml:name>
+        <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology of the running cluster whose members are asked for their hash.</maml:para>
         </maml:description>
@@ -23401,7 +24079,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Boot</maml:name>
         <maml:description>
-          <maml:para>Also starts an etcd with the data on the host of a member of -Live, and ends it again.</maml:para>
+          <maml:para>Also starts an etcd with the data on the host of a member of -Topology, and ends it again.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -23449,7 +24127,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Gives one Boolean instead of rows: true when every file is verified, with -Live LiveProof is not Different, and with -Boot etcd served its data.</maml:para>
+          <maml:para>Gives one Boolean instead of rows: true when every file is verified, with -Topology LiveProof is not Different, and with -Boot etcd served its data.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -23525,7 +24203,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Ask the running cluster whether the data is its own ----------</maml:title>
-        <dev:code>Test-EtcdSnapshot ./backups/*.db -Live ./etcd.yaml</dev:code>
+        <dev:code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</dev:code>
         <dev:remarks>
           <maml:para>LiveProof is Proven where it is.</maml:para>
           <maml:para></maml:para>
@@ -23533,7 +24211,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Have a real etcd start with the newest backup ----------</maml:title>
-        <dev:code>(Get-EtcdSnapshot ./backups)[0] | Test-EtcdSnapshot -Live ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</dev:code>
+        <dev:code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</dev:code>
         <dev:remarks>
           <maml:para>IsSameData is true when it served what the file has.</maml:para>
           <maml:para></maml:para>
@@ -23569,9 +24247,9 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Test-EtcdUpdate</command:name>
+      <command:name>Test-EtcdUpgrade</command:name>
       <command:verb>Test</command:verb>
-      <command:noun>EtcdUpdate</command:noun>
+      <command:noun>EtcdUpgrade</command:noun>
       <maml:description>
         <maml:para>Tells whether a running cluster can get another version of etcd, and by which versions. Changes nothing.</maml:para>
       </maml:description>
@@ -23581,7 +24259,7 @@
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
-        <maml:name>Test-EtcdUpdate</maml:name>
+        <maml:name>Test-EtcdUpgrade</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
@@ -23676,18 +24354,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -23702,7 +24368,7 @@
         </command:parameter>
       </command:syntaxItem>
       <command:syntaxItem>
-        <maml:name>Test-EtcdUpdate</maml:name>
+        <maml:name>Test-EtcdUpgrade</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
@@ -23808,18 +24474,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -23944,18 +24598,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -24003,7 +24645,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: See the way to a new minor ----------</maml:title>
-        <dev:code>$topology | Test-EtcdUpdate -EtcdVersion 3.6.11</dev:code>
+        <dev:code>$topology | Test-EtcdUpgrade -EtcdVersion 3.6.11</dev:code>
         <dev:remarks>
           <maml:para>Names the patches that all members need first.</maml:para>
           <maml:para></maml:para>
@@ -24011,396 +24653,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Is the etcd of a Kubernetes version within reach? ----------</maml:title>
-        <dev:code>$topology | Test-EtcdUpdate -KubernetesVersion v1.36.3 -Quiet</dev:code>
+        <dev:code>$topology | Test-EtcdUpgrade -KubernetesVersion v1.36.3 -Quiet</dev:code>
         <dev:remarks>
           <maml:para>True when no gate is shut.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Undo-EtcdUpdate</command:name>
-      <command:verb>Undo</command:verb>
-      <command:noun>EtcdUpdate</command:noun>
-      <maml:description>
-        <maml:para>Brings a cluster back to the version of etcd that it had, as long as one member still runs it.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>After Update-EtcdCluster -HoldLast, or one that has paused. Members that are new get the old version one after the other, with their data, the leader last, after a snapshot. Topology file and staging folder follow.</maml:para>
-      <maml:para>Once no member is old, the data is of the new minor, and the old etcd does not start with it: that is refused. From etcd 3.6 on Update-EtcdCluster -Downgrade leads there.</maml:para>
-      <maml:para>Such a downgrade it takes back, as long as one member still has the newer version: etcd cancels it, and the members that were brought back get that version again. etcd may forget a downgrade before its last member, and the staging folder does not: without that folder name the version with Update-EtcdCluster instead. The same holds on the way to an older patch.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdRun. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Undo-EtcdUpdate</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowQuorumLoss</maml:name>
-          <maml:description>
-            <maml:para>Goes on also where the running cluster stops answering by it, such as one of a single member.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
-        <maml:description>
-          <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
-        <maml:description>
-          <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowQuorumLoss</maml:name>
-        <maml:description>
-          <maml:para>Goes on also where the running cluster stops answering by it, such as one of a single member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many hosts are worked on at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Go back ----------</maml:title>
-        <dev:code>$topology = ($topology | Undo-EtcdUpdate).Topology</dev:code>
-        <dev:remarks>
-          <maml:para>Asks once, and ends when all members run the old version again.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24443,7 +24698,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -24453,16 +24708,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>90</dev:defaultValue>
+          <dev:defaultValue>90s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -24523,18 +24778,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -24575,7 +24818,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -24585,16 +24828,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>90</dev:defaultValue>
+        <dev:defaultValue>90s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -24655,18 +24898,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -24795,16 +25026,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>90</dev:defaultValue>
+          <dev:defaultValue>90s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -24927,16 +25158,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds etcd has to end once its manifest is gone.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>90</dev:defaultValue>
+        <dev:defaultValue>90s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -25597,7 +25828,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -25654,18 +25885,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -25706,7 +25925,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -25762,18 +25981,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -25950,16 +26157,16 @@
           <dev:defaultValue>the topology's</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds that members have to serve again after each renewal.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -26119,16 +26326,16 @@
         <dev:defaultValue>the topology's</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds that members have to serve again after each renewal.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -26317,7 +26524,7 @@
       <maml:para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
       <maml:para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members together, and then of the API servers.</maml:para>
       <maml:para>API servers on the topology's control plane hosts get their files in each pass. An API server reads the CA only at start, so the second pass begins by restarting them, one at a time: it sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml and waits until the new process answers /readyz. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. You must restart an API server that is not a static pod yourself; the rotation stops for that. An API server keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</maml:para>
-      <maml:para>Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and a run that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Pass Trust to get the new CA first. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
+      <maml:para>Other clients must trust the new CA, too, before the second pass, and have a certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and a run that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Phase Trust to get the new CA first. Once the third pass was begun, all that holds for -Undo, too. If the topology lists no control plane hosts, a warning says so.</maml:para>
       <maml:para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each pass and member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -26326,7 +26533,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -26336,7 +26543,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Pass</maml:name>
+          <maml:name>Phase</maml:name>
           <maml:description>
             <maml:para>The pass to take: the one that was begun last, or the next. Default: all that are left.</maml:para>
           </maml:description>
@@ -26407,16 +26614,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same time to restart.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -26465,18 +26672,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -26518,7 +26713,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -26551,16 +26746,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same time to restart.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -26610,18 +26805,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -26662,7 +26845,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -26684,7 +26867,7 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Pass</maml:name>
+        <maml:name>Phase</maml:name>
         <maml:description>
           <maml:para>The pass to take: the one that was begun last, or the next. Default: all that are left.</maml:para>
         </maml:description>
@@ -26744,16 +26927,16 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same time to restart.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -26802,18 +26985,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -26885,9 +27056,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Pass by pass ----------</maml:title>
-        <dev:code>$topology | Update-EtcdCertificateAuthority -Pass Trust</dev:code>
+        <dev:code>$topology | Update-EtcdCertificateAuthority -Phase Trust</dev:code>
         <dev:remarks>
-          <maml:para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Pass.</maml:para>
+          <maml:para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -26929,12 +27100,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>First the gates of Test-EtcdUpdate: with an error there nothing is touched. Then every host pulls the images, and a snapshot goes into the staging folder and is verified; it holds every secret of the cluster. Members follow one after the other, the leader last, after it has handed over; the next one when the cluster has been healthy again for 5 s.</maml:para>
-      <maml:para>A member whose new etcd does not come back gets its old manifest again, never old data, and the update pauses: no other member is touched. The same command goes on there, and Undo-EtcdUpdate goes back.</maml:para>
+      <maml:para>First the gates of Test-EtcdUpgrade: with an error there nothing is touched. Then every host pulls the images, and a snapshot goes into the staging folder and is verified; it holds every secret of the cluster. Members follow one after the other, the leader last, after it has handed over; the next one when the cluster has been healthy again for 5 s.</maml:para>
+      <maml:para>A member whose new etcd does not come back gets its old manifest again, never old data, and the update pauses: no other member is touched. The same command goes on there, and Update-EtcdCluster -Undo goes back.</maml:para>
       <maml:para>etcd takes one minor at a time, and some only from a certain patch on. A longer way is gone version by version, each begun when all members have the one before. Arguments that have another name in the new etcd are renamed. Nothing else on the hosts changes: where more than etcd differs from the topology and the parameters, it is refused.</maml:para>
       <maml:para>On the way from etcd 3.5 to 3.6 each member's data is looked through, while it is stopped, for what clients of etcd 2 left: etcd 3.6 would not start with it. Between etcd 3.4 and 3.5 no users may have to log in.</maml:para>
-      <maml:para>With -Downgrade the version may be of the minor before, from etcd 3.6 on: after the snapshot etcd makes its data fit for it, and then members follow one after the other. Until the last one has it, Undo-EtcdUpdate takes that back.</maml:para>
-      <maml:para>With -HoldLast one member keeps its version. As long as it does, Undo-EtcdUpdate can go back. The topology's file and the staging folder follow; the result has the new topology.</maml:para>
+      <maml:para>With -Downgrade the version may be of the minor before, from etcd 3.6 on: after the snapshot etcd makes its data fit for it, and then members follow one after the other. Until the last one has it, Update-EtcdCluster -Undo takes that back.</maml:para>
+      <maml:para>With -HoldLast one member keeps its version. As long as it does, Update-EtcdCluster -Undo can go back. The topology's file and the staging folder follow; the result has the new topology.</maml:para>
       <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun for each version. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -26943,7 +27114,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -26987,28 +27158,28 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>KubeletTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -27086,18 +27257,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -27138,7 +27297,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -27194,28 +27353,28 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>KubeletTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>30</dev:defaultValue>
+          <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeoutSec</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>120</dev:defaultValue>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -27293,17 +27452,165 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
+            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Asks before anything is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Update-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Undo</maml:name>
+          <maml:description>
+            <maml:para>Rolls back an upgrade or downgrade that is not finished. This is possible while at least one member still runs the previous version, for example after -HoldLast or a failure. If etcd has forgotten a downgrade and the staging folder is lost, specify the version with -EtcdVersion instead.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KubeletTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>30s</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowQuorumLoss</maml:name>
+          <maml:description>
+            <maml:para>Goes on also where the running cluster stops answering by it, such as one of a single member.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StaleData</maml:name>
+          <maml:description>
+            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdStaleData</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Refuse</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>How many hosts are worked on at the same time.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -27345,7 +27652,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -27378,6 +27685,18 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Undo</maml:name>
+        <maml:description>
+          <maml:para>Rolls back an upgrade or downgrade that is not finished. This is possible while at least one member still runs the previous version, for example after -HoldLast or a failure. If etcd has forgotten a downgrade and the staging folder is lost, specify the version with -EtcdVersion instead.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Downgrade</maml:name>
         <maml:description>
@@ -27403,28 +27722,28 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>KubeletTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds a kubelet has to come up after its restart.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>30</dev:defaultValue>
+        <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeoutSec</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>Seconds the running cluster has to allow each restart, and to serve again after it.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>120</dev:defaultValue>
+        <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -27498,18 +27817,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -27582,7 +27889,7 @@
         <maml:title>---------- Example 2: A new minor, with time to think it over ----------</maml:title>
         <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology</dev:code>
         <dev:remarks>
-          <maml:para>One member stays old. Run it again without -HoldLast to end the update, or Undo-EtcdUpdate to go back.</maml:para>
+          <maml:para>One member stays old. Run it again without -HoldLast to end the update, or Update-EtcdCluster -Undo to go back.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27667,19 +27974,19 @@
           <dev:defaultValue>the first member's</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
+          <maml:name>Timeout</maml:name>
           <maml:description>
             <maml:para>Seconds an API server has to come back.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
-            <maml:name>Int32</maml:name>
+            <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>240</dev:defaultValue>
+          <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
+          <maml:name>AllowOtherCluster</maml:name>
           <maml:description>
             <maml:para>Also changes an API server that uses none of the members so far.</maml:para>
           </maml:description>
@@ -27810,19 +28117,19 @@
         <dev:defaultValue>the first member's</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
+        <maml:name>Timeout</maml:name>
         <maml:description>
           <maml:para>Seconds an API server has to come back.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
-          <maml:name>Int32</maml:name>
+          <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>240</dev:defaultValue>
+        <dev:defaultValue>4m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
+        <maml:name>AllowOtherCluster</maml:name>
         <maml:description>
           <maml:para>Also changes an API server that uses none of the members so far.</maml:para>
         </maml:description>

@@ -11,9 +11,9 @@ BeforeDiscovery {
         'Get-Credential|Restart-Computer|signed|openssl', # a person, a CA elsewhere
         'safe\.(crt|key)', # somebody who keeps backups
         'old\.yaml|clusters/|-Generator Kubeadm|EtcdImage -From|Flags115', # other clusters, a kubeadm, an old kubelet
-        'Restore-EtcdCluster|-SnapshotPath', # a cluster that has lost its quorum
+        'Restore-EtcdCluster|RecoveryOption.*-BackupPath', # a cluster that has lost its quorum
         'Copy-EtcdBackup', # hosts that have taken backups
-        '(Add|Move|Remove|Rename|Repair)-EtcdMember', # other members than the rest goes on with
+        '(Add|Set|Remove|Repair)-EtcdMember', # other members than the rest goes on with
         'Stop-EtcdMember', # a member that the rest needs
         'Authority -Undo', # a rotation that has not come to its end
         'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster -Undo', # a newer etcd than Debian's, an update that has not come to its end

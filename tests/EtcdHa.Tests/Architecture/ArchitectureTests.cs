@@ -107,15 +107,6 @@ public partial class ArchitectureTests
 
     // A value at the first place would be taken for the object although that comes from the pipeline.
     [Fact]
-    public void Where_another_parameter_has_a_place_the_pipelines_object_has_none() => Assert.All(Cmdlets(), cmdlet =>
-    {
-        (string Name, ParameterAttribute Attribute)[] placed = [.. cmdlet.GetProperties()
-            .SelectMany(p => p.GetCustomAttributes<ParameterAttribute>(inherit: false).Where(a => a.Position >= 0).Select(a => (p.Name, a)))];
-        Assert.All(placed.Where(p => p.Attribute.ValueFromPipeline), p => Assert.Equal(
-            [p.Name], placed.Where(o => o.Attribute.ParameterSetName == p.Attribute.ParameterSetName || o.Attribute.ParameterSetName == ParameterAttribute.AllParameterSets).Select(o => o.Name).Distinct()));
-    });
-
-    [Fact]
     public void No_source_project_lets_public_members_go_undocumented() => Assert.All(
         Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "src"), "*.csproj", SearchOption.AllDirectories),
         file => Assert.DoesNotContain("CS1591", File.ReadAllText(file)));

@@ -47,7 +47,7 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.Contains("debug", result.Debug);
         Assert.Contains("warning", result.Warnings);
         Assert.Equal("information", Assert.Single(result.Information).MessageData);
-        Assert.Equal(7, Assert.Single(result.Progress).ActivityId);
+        Assert.Single(result.Progress, record => record.ActivityId == 7);
         Assert.Equal("SshTargetInvalid,EtcdHa.Tests.Async.InvokePumpCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
     }
 
@@ -208,6 +208,14 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.False(answer);
         Run("Invoke-Pump $probe", async (pipeline, _) => answer = await pipeline.ShouldProcessAsync("infra0", "Place file")).RequireNoErrors();
         Assert.True(answer);
+    }
+
+    [Fact]
+    public void A_long_wait_shows_progress_although_the_work_reports_none()
+    {
+        ScriptResult result = Run("Invoke-Pump $probe", (_, token) => Task.Delay(TimeSpan.FromSeconds(3), token)).RequireNoErrors();
+        Assert.Equal("Invoke-Pump", result.Progress[0].Activity);
+        Assert.Equal(ProgressRecordType.Completed, result.Progress[^1].RecordType);
     }
 
     [Fact]

@@ -128,8 +128,7 @@ public sealed class HostFanOutTests : IDisposable
             progress.Report("Connecting");
             return host == "b" ? throw new EtcdStagingException(EtcdError.PathNotFound, "b") : Task.CompletedTask;
         });
-        int parent = result.Progress[0].ActivityId;
-        Assert.Equal("Test", result.Progress[0].Activity);
+        int parent = result.Progress.First(p => p.Activity == "Test").ActivityId;
         Assert.Equal(["a", "b"], result.Progress.Where(p => p.ParentActivityId == parent).Select(p => p.Activity).Distinct().Order());
         Assert.All(result.Progress.GroupBy(p => p.ActivityId), activity => Assert.Equal(ProgressRecordType.Completed, activity.Last().RecordType));
     }

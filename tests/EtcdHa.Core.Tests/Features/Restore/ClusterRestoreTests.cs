@@ -94,8 +94,12 @@ public sealed class ClusterRestoreTests
         using FileStream file = File.OpenRead(files["a.db"]);
         EtcdTopology topology = Samples.Page() with { Members = [new("other", "192.0.2.1")] };
 
-        Assert.Equal("SnapshotNotFit", ErrorOf(() => RestoreSource.Of(file, topology, mayBeUnproven: false, Token)));
-        Assert.Equal(whenAllowed, ErrorOf(() => RestoreSource.Of(file, topology, mayBeUnproven: true, Token)));
+        string? Error(bool isForeign, bool skipsHash) => ErrorOf(
+            () => RestoreSource.Of(file, topology, new("prod") { MayBeForeign = isForeign, SkipsHashCheck = skipsHash }, Token));
+
+        Assert.Equal("SnapshotNotFit", Error(isForeign: false, skipsHash: true));
+        Assert.Equal(cut == 0 ? null : "SnapshotNotFit", Error(isForeign: true, skipsHash: false));
+        Assert.Equal(whenAllowed, Error(isForeign: true, skipsHash: true));
     }
 
     [Fact]

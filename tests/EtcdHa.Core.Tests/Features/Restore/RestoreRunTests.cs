@@ -86,7 +86,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source = Survivor with { SnapshotPath = Cluster.StagingPath + ".db", MayBeUnverified = true };
+        RestoreRequest source = Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SkipsHashCheck = true, MayBeForeign = true };
         Hosts[1].Write(RestoreFails, "");
         Assert.Equal("build-data", FailedPhase(await RestoreAsync(source)));
         string first = Hosts[0].Read(RestoreLog);

@@ -118,14 +118,14 @@ public sealed class VersionGateTests
     [InlineData("v1.13.0", null, "use 3.4.22 or newer")]
     [InlineData("v1.33.13", "3.5.25-0", "3.5.32 or newer first")]
     public void An_etcd_with_a_known_advisory_is_a_warning(string version, string? tag, string advisory) =>
-        Assert.Contains(Warnings(Samples.Page(version) with { ImageTag = tag }), w => w.Contains(advisory, StringComparison.Ordinal));
+        Assert.Contains(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }), w => w.Contains(advisory, StringComparison.Ordinal));
 
     [Theory]
     [InlineData("v1.36.3", null)]
     [InlineData("v1.33.13", "3.5.26-0")]
     [InlineData("v1.21.14", "3.4.38-0")]
     public void An_etcd_without_advisory_is_no_warning(string version, string? tag) =>
-        Assert.Empty(Warnings(Samples.Page(version) with { ImageTag = tag }));
+        Assert.Empty(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
 
     [Theory]
     [InlineData("tls-min-version", "3.4.24", false)]

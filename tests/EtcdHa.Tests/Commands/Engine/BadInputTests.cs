@@ -38,7 +38,6 @@ public sealed class BadInputTests : CommandTest
 
     [Theory]
     [InlineData("Uninstall-EtcdMember", "MemberNotNamed", "UninstallEtcdMember", "infra0")]
-    [InlineData("Uninstall-EtcdCluster -Member infra1", "ClusterNotWhole", "UninstallEtcdCluster", "infra1")]
     public void A_removal_that_does_not_say_what_it_means_is_refused_before_a_host_is_connected_to(string command, string errorId, string cmdlet, string named) =>
         Expect(
             $"(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false", errorId, cmdlet, named);
@@ -46,7 +45,7 @@ public sealed class BadInputTests : CommandTest
     [Fact]
     public void Fault57_Two_members_are_not_moved_by_one_command() => Expect(
         "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
-        "MembersOneAtATime", "MoveEtcdMember", "infra0, infra1");
+        "MembersOneAtATime", "SetEtcdMember", "infra0, infra1");
 
     [Fact]
     public void An_even_number_of_members_is_a_warning()
@@ -111,7 +110,7 @@ public sealed class BadInputTests : CommandTest
     }
 
     [Fact]
-    public void Another_authority_than_the_staging_folders_is_refused_without_Force()
+    public void Another_authority_than_the_staging_folders_is_refused_without_ReplaceCa()
     {
         Run(Stage);
         Make(isAuthority: true, DateTimeOffset.UtcNow.AddDays(1));

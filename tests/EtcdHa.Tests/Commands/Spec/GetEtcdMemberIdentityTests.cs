@@ -41,7 +41,7 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
 
     [Fact]
     public void A_folder_that_belongs_to_no_cluster_is_refused() =>
-        Assert.Contains(Folder["etcd-staging"], Refusal("Get-EtcdMemberIdentity", "StagingTopologyMissing", "GetEtcdTopology").ErrorDetails.Message, StringComparison.Ordinal);
+        Assert.Contains(Folder["etcd-staging"], Refusal("Get-EtcdMemberIdentity", "StagingTopologyMissing", "GetEtcdMemberIdentity").ErrorDetails.Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_file_that_is_not_there_is_refused_and_the_next_one_shown()

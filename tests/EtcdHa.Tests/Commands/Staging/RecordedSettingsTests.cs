@@ -78,11 +78,9 @@ public sealed class RecordedSettingsTests : CommandTest
         $"{Topology} -ControlPlane 192.0.2.10 | Copy-EtcdClientFiles 192.0.2.11 -CertificatesDirectory /etc/pki",
         "ControlPlaneDirectoryDiffers", "CopyEtcdClientFiles");
 
-    [Theory]
-    [InlineData("Register-EtcdBackupSchedule")]
-    [InlineData("Unregister-EtcdBackupSchedule")]
-    public void The_schedule_is_not_changed_for_some_members_only(string command)
-        => Refusal($"{WithoutSsh} | {command} -Member infra0", "ClusterNotWhole", command.Replace("-", "", StringComparison.Ordinal));
+    [Fact]
+    public void The_schedule_is_not_changed_for_some_members_only()
+        => Refusal($"{WithoutSsh} | Register-EtcdBackupSchedule -Member infra0", "ClusterNotWhole", "RegisterEtcdBackupSchedule");
 
     [Fact]
     public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()

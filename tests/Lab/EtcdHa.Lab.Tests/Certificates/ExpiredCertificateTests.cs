@@ -27,7 +27,7 @@ public sealed class ExpiredCertificateTests(LabCluster cluster) : LabTest(cluste
             Outcome refused = Outcome.Of(Run("$topology | New-EtcdCertificateSet -StagingPath $staging"));
             Assert.Contains("etcd/server.crt: expired since ", refused.Error.ToString(), StringComparison.Ordinal);
             Assert.Contains(Host.Name, refused.Error.ToString(), StringComparison.Ordinal);
-            Assert.Contains("-Force", refused.Error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+            Assert.Contains("-Reissue", refused.Error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
 
             Run("$topology | New-EtcdCertificateSet -StagingPath $staging -Reissue | Copy-EtcdMemberFiles").RequireNoErrors();
 

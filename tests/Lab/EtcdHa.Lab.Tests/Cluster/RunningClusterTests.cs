@@ -20,8 +20,12 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Rewrite(Hosts[1], ManifestForms.Environment(Hosts[1].Root($"cat {Manifest}") + "\n"));
 
         await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        int asked = Session.Questions.Count;
         IReadOnlyList<EtcdStaticPod> pods = Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience);
 
+        // A step asks once before it restarts running members, and does not ask if there is nothing to restart.
+        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
+        Assert.Equal(asked + 1, Session.Questions.Count);
         RequireUp(watch);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
         Assert.Equal(own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");

@@ -95,7 +95,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         string before = Hosts[2].Fingerprint();
 
         Assert.Equal("ApiServerUsesOtherEtcd", IdOf(Refusal(Update)));
-        Assert.Equal("ApiServerManifestForeign", IdOf(Refusal(Update + " -Force")));
+        Assert.Equal("ApiServerManifestForeign", IdOf(Refusal(Update + " -AllowOtherCluster")));
         Assert.Equal(before, Hosts[2].Fingerprint());
     }
 

@@ -25,7 +25,7 @@ internal static class HostChangingCommands
         ["Optimize-EtcdDatabase"] = "T | Optimize-EtcdDatabase -Member $member -Offline -MinimumFree 0 -MinimumFreePercent 0",
         ["Register-EtcdBackupSchedule"] = "T | Register-EtcdBackupSchedule -Interval 1h",
         ["Remove-EtcdMember"] = "T | Remove-EtcdMember -Member $member",
-        ["Set-EtcdMember"] = "T | Set-EtcdMember -Member $member -NewName renamed",
+        ["Set-EtcdMember -NewName"] = "T | Set-EtcdMember -Member $member -NewName renamed",
         ["Repair-EtcdMember"] = "T | Repair-EtcdMember -Member $member",
         ["Restart-EtcdMember"] = "T | Restart-EtcdMember -Member $member",
         ["Restore-EtcdCluster"] = "T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"",
@@ -68,7 +68,7 @@ internal static class HostChangingCommands
             Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
                 ForEach-Object Name
             """).As<string>();
-        Assert.Equal(changing.Except(WorkstationOnly).Order(), Scripts.Keys.Order());
+        Assert.Equal(changing.Except(WorkstationOnly).Order(), Scripts.Keys.Select(key => key.Split(' ')[0]).Distinct().Order());
         Assert.Empty(exceptions.Keys.Except(Scripts.Keys));
 
         string[] before = [.. watched.Select(State)];

@@ -14,6 +14,9 @@ internal sealed class LabSession : IDisposable
 
     public IReadOnlyList<string> HostLines => _session.Host.Lines;
 
+    /// <summary>The confirmation prompts so far. The session answers each with Yes.</summary>
+    public IReadOnlyList<string> Questions => _session.Host.Questions;
+
     public void Set(string name, object? value) => _session.Runspace.SessionStateProxy.SetVariable(name, value);
 
     /// <summary>A variable's objects.</summary>

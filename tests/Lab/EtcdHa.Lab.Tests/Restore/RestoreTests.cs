@@ -155,7 +155,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Wipe([.. _hosts]);
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
         Assert.Equal("SnapshotNotFit", Refusal($"-SnapshotPath '{snapshot}'"));
-        RequireWhole(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -AllowUnproven").As<EtcdClusterRestore>()));
+        Assert.Equal("SnapshotNotFit", Refusal($"-SnapshotPath '{snapshot}' -AllowForeignSnapshot"));
+        RequireWhole(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
         Assert.True(Watch(from: 1) > seen);
     }
 
