@@ -5,7 +5,7 @@
     Author               = 'EtcdHa maintainers'
     CompanyName          = 'EtcdHa'
     Copyright            = '(c) EtcdHa maintainers'
-    Description          = 'Sets up a highly available etcd cluster with kubeadm: the documented procedure as typed, pipelined cmdlets.'
+    Description          = 'Builds and operates highly available etcd clusters for kubeadm over SSH: install, monitor, renew certificates, back up, restore and upgrade.'
     PowerShellVersion    = '7.4'
     CompatiblePSEditions = @('Core')
     RequiredAssemblies   = @()

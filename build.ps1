@@ -1,33 +1,34 @@
 #requires -Version 7.4
 <#
 .SYNOPSIS
-Builds, tests and packages EtcdHa, and runs the documented procedure on the local lab.
+Builds, tests and packages EtcdHa, builds its documentation site, and runs the local lab.
 
 .DESCRIPTION
-Needs the .NET SDK only. It also brings PowerShell, in the version of .config/dotnet-tools.json; from this folder:
+Requires only the .NET SDK, which downloads the PowerShell version in .config/dotnet-tools.json. Run this from the repository:
 
     dotnet tool exec -y PowerShell -- ./build.ps1 -Task Test
 
-The lab needs Linux and root; it installs what else it needs from the machine's own Debian mirror.
+The lab requires Debian and root. It installs its other dependencies from the machine's Debian mirror.
 
 .PARAMETER Task
-Build    builds the solution; EtcdHa.psd1 at the top can then be imported.
-Unit     builds and runs the unit tests. They need no root and no network, and run on any operating system.
-Test     builds and packages, then runs the unit, integration, acceptance and lab tests, and a share of the soak tests.
-Soak     builds and packages, then runs all the long tests.
-         These three end with "N passed, N failed, N skipped", and write logs and junit.xml to output/test-results.
-Mutation runs Stryker.NET over the quorum, start and identity rules; see tests/Mutation.md.
-Package  builds Release into output/EtcdHa/<version>, the folder that goes onto a module path, and output/EtcdHa.<version>.nupkg, which Install-PSResource installs.
-Format   checks the code's style and changes nothing.
-Lab      builds, starts three hosts with a real kubelet on this machine, runs the documented procedure on them and shows the cluster's health.
-LabDown  ends the lab; nothing of it stays mounted or running.
-Benchmark packages, and measures the module against its rivals on a lab of seven hosts: a table, and output/speed.json.
+Build     Builds the solution. You can then import ./EtcdHa.psd1.
+Unit      Runs the unit tests. They need neither root nor a network, and run on any operating system.
+Test      Runs the unit, integration, acceptance and lab tests, and a share of the soak tests.
+Soak      Runs all long tests.
+          The three test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
+Mutation  Runs Stryker.NET on the quorum, start and identity rules. See tests/Mutation.md.
+Package   Creates the module folder output/EtcdHa/<version>, and output/EtcdHa.<version>.nupkg for Install-PSResource.
+Docs      Builds the documentation site in output/site. Fails if a link is broken.
+Format    Checks the code style. Changes nothing.
+Lab       Starts three hosts on this machine, builds an etcd cluster on them, and shows its health.
+LabDown   Stops and removes the lab hosts.
+Benchmark Compares the module with other tools on seven lab hosts. Prints a table and writes output/speed.json.
 
 .PARAMETER Configuration
-Debug (default) or Release; Package always takes Release.
+Debug (default) or Release; Package always uses Release.
 
 .PARAMETER Scenario
-What Benchmark measures; docs/speed.md names them. Default: all.
+The scenarios that Benchmark measures. docs/speed.md lists them. Default: all.
 
 .PARAMETER KubernetesPath
 A folder with kubelet, kubeadm, kubectl, kube-apiserver, kube-controller-manager and kube-scheduler for the lab.
@@ -38,7 +39,7 @@ The commit hash that selects the share of soak tests for Test. Default: the comm
 #>
 [CmdletBinding()]
 param(
-    [ValidateSet('Build', 'Unit', 'Test', 'Soak', 'Mutation', 'Package', 'Format', 'Lab', 'LabDown', 'Benchmark')]
+    [ValidateSet('Build', 'Unit', 'Test', 'Soak', 'Mutation', 'Package', 'Docs', 'Format', 'Lab', 'LabDown', 'Benchmark')]
     [string] $Task = 'Build',
 
     [ValidateSet('Debug', 'Release')]
@@ -58,16 +59,16 @@ $lab = "$root/tests/Lab/lab"
 $version = (Import-PowerShellDataFile "$root/EtcdHa.psd1").ModuleVersion
 $results = "$root/output/test-results"
 $pester = "$root/output/pester/6.2.0"
-# The PowerShell that runs this script, as a command; the .NET tool's has no program of its own.
+# The command that starts this PowerShell. The .NET tool has no executable, so it is started through dotnet.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
 if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = $PSCmdlet.GetUnresolvedProviderPathFromPSPath($KubernetesPath) }
 Import-Module "$root/tests/TestRunner.psm1" -Force
 
-# Runs a program, shows its output, and ends the build when it fails.
+# Runs a program, shows its output, and stops the build if the program fails.
 function Invoke-Program {
-    $program, [string[]] $arguments = $args # one alone would be splatted letter by letter
+    $program, [string[]] $arguments = $args # Without the cast, a single argument would be splatted character by character.
     & $program @arguments
-    if ($LASTEXITCODE -ne 0) { throw "$args ended with exit code $LASTEXITCODE." }
+    if ($LASTEXITCODE -ne 0) { throw "$args failed with exit code $LASTEXITCODE." }
 }
 
 # Runs a program, and shows its output only when it fails.
@@ -76,7 +77,7 @@ function Invoke-Quietly {
     $log = & $program @arguments 2>&1
     if ($LASTEXITCODE -ne 0) {
         $log | Out-String
-        throw "$args ended with exit code $LASTEXITCODE."
+        throw "$args failed with exit code $LASTEXITCODE."
     }
 }
 
@@ -94,20 +95,20 @@ function Test-Conda {
     [bool] (Get-Command micromamba, conda -CommandType Application -ErrorAction Ignore)
 }
 
-# The command of a lab beside that of -Task Lab.
+# Returns the command for a named lab, which is separate from the lab of -Task Lab.
 function Get-Lab {
     param([string] $Name)
     'env', "ETCDHA_LAB_NETNS=$Name", "ETCDHA_LAB_STATE=/run/$Name", $lab
 }
 
-# On new hosts: a run that was killed leaves its lab's disks behind, with the fault that a test had planted just then.
+# Always creates new hosts, because the disks of a killed run can still contain an injected fault.
 function Start-Lab {
     param([string[]] $Command, [int] $HostCount)
     Invoke-Quietly @Command down
     Invoke-Quietly @Command up --hosts $HostCount
 }
 
-# xUnit's test projects are programs of their own.
+# Each xUnit test project is an executable.
 $core, $cmdlets, $inLab = 'EtcdHa.Core.Tests', 'EtcdHa.Tests', 'Lab/EtcdHa.Lab.Tests'
 function Get-TestProgram {
     param([string] $Project)
@@ -136,7 +137,7 @@ function New-PesterJob {
     @{ Name = $Name; Command = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" }) + $PowerShell + $script + $Argument + '-ResultPath' }
 }
 
-# The core of the acceptance tests on an older PowerShell.
+# Creates a job that runs the core acceptance tests on an older PowerShell.
 function New-OlderPowerShellJob {
     param([string] $Version, [string[]] $Argument = @())
     if (-not $IsLinux) { return @{ Name = "acceptance-$Version"; Skip = "PowerShell $Version is installed only on Linux" } }
@@ -145,7 +146,7 @@ function New-OlderPowerShellJob {
     New-PesterJob "acceptance-$Version" $program ($Argument + '-Core', '-PowerShellVersion', $Version)
 }
 
-# Lab tests in several jobs, so that both labs finish at about the same time.
+# Splits lab tests into several jobs, so that both labs finish at about the same time.
 function Split-LabJob {
     param([string] $Name, [string] $Option, [string[]] $Value, [int] $Count, [string[]] $Filter)
     $Value | Where-Object { $_ } | Group-Object { $Value.IndexOf($_) % $Count + 1 } | ForEach-Object {
@@ -201,7 +202,7 @@ function Complete-Test {
     if ($Result.Outcome -contains 'Failed') { exit 1 }
 }
 
-# Jobs for the soak tests with these names. Those of the core download kubeadm, which the lab's network does not allow.
+# Creates jobs for the named soak tests. The core tests download kubeadm, so they run outside the lab's network.
 function New-SoakJob {
     param([string[]] $Test, [int] $LabJobCount)
     $byProject = $Test | Group-Object { $_ -replace '(?<=Tests)\..*' } -AsHashTable -AsString
@@ -251,7 +252,7 @@ function Invoke-Soak {
     Complete-Test (Invoke-OnLab -OnHosts (New-SoakJob (Find-SoakTest) -LabJobCount 24))
 }
 
-# Compiles what a first command spends its time on ahead of time, for this kind of machine. Others use the assemblies beside it.
+# Precompiles the assemblies that dominate startup time, for this platform. Other platforms load the portable assemblies.
 function Add-ReadyToRun {
     param([string] $Bin)
     $dotnet, $runtime = [Environment]::Version, [Runtime.InteropServices.RuntimeInformation]::RuntimeIdentifier
@@ -259,7 +260,7 @@ function Add-ReadyToRun {
     $compiler = "$root/output/$package/$dotnet/tools/crossgen2$(if ($IsWindows) { '.exe' })"
     if (-not (Test-Path $compiler)) { $null = dotnet package download "$package@$dotnet" --output "$root/output" 2>&1 }
     if (-not (Test-Path $compiler)) {
-        Write-Warning "There is no $package $dotnet. The module is whole without it; its first command takes a second longer."
+        Write-Warning "Could not download $package $dotnet. The module works without precompiled assemblies, but its first command takes a second longer."
         return
     }
     if (-not $IsWindows) { Invoke-Program chmod +x $compiler }
@@ -273,14 +274,14 @@ function Add-ReadyToRun {
 function Invoke-Package {
     $target = "$root/output/EtcdHa/$version"
     if (Test-Path $target) { Remove-Item $target -Recurse }
-    # The build lays out bin/ in the target as it does in the checkout; the rest of the module lies beside it.
-    # Analyzers take most of a build's time, and judge the same source in the solution's.
+    # The build writes bin/ into the target folder. The other files of the module are copied below.
+    # Analyzers are skipped: they take most of the build time, and the solution build already runs them.
     Invoke-Build src/EtcdHa @('-c', 'Release', "-p:ModuleFolder=$target/bin/", '-p:RunAnalyzers=false')
     Add-ReadyToRun "$target/bin"
     Copy-Item "$root/EtcdHa.psd1", "$root/en-US", "$root/fr", "$root/it" $target -Recurse
     Copy-Item "$root/tests/Cluster" "$target/Tests" -Recurse
 
-    # The release notes are the changelog's newest part.
+    # The release notes are the first section of the changelog.
     $notes = ((Get-Content "$root/CHANGELOG.md" -Raw) -split '(?m)^## ')[1] -replace "'", "''"
     (Get-Content "$target/EtcdHa.psd1" -Raw) -replace "ReleaseNotes = ''", { "ReleaseNotes = '$notes'" } | Set-Content "$target/EtcdHa.psd1" -NoNewline
     Remove-Item "$root/output/EtcdHa.*.nupkg"
@@ -289,8 +290,19 @@ function Invoke-Package {
     "Packaged $target and $($package.Name) ({0:0.0} MB)" -f ($package.Length / 1MB)
 }
 
+function Invoke-Docs {
+    Invoke-Build src/EtcdHa.HelpBuilder @('-c', $Configuration, '-p:RunAnalyzers=false')
+    $site = "$root/output/site"
+    if (Test-Path $site) { Remove-Item $site -Recurse }
+    # dotnet finds the DocFX version through the current folder. DocFX reports a broken link as a warning.
+    Push-Location $root
+    try { Invoke-Program dotnet tool exec -y docfx '--' build docs/docfx.json --warningsAsErrors --logLevel warning }
+    finally { Pop-Location }
+    "The site is in $site. To view it, run: dotnet tool exec -y docfx -- serve output/site"
+}
+
 function Invoke-Lab {
-    if (-not (Test-LabPossible)) { throw 'The lab makes hosts of its own: it needs Linux and root. For your own hosts see README.md, "Your own three hosts".' }
+    if (-not (Test-LabPossible)) { throw 'The lab requires Debian and root. To use your own hosts, see docs/runbooks/install.md.' }
     Invoke-Build src/EtcdHa @('-c', $Configuration, '-p:RunAnalyzers=false')
     'Starting three hosts. The first run also downloads and builds their disks.'
     $null = & $lab status 2>&1
@@ -332,7 +344,7 @@ function Invoke-Mutation {
 }
 
 function Invoke-Benchmark {
-    if (-not (Test-LabPossible)) { throw 'The benchmark makes hosts of its own: it needs Linux and root.' }
+    if (-not (Test-LabPossible)) { throw 'The benchmark runs on the lab, which requires Debian and root.' }
     Invoke-Package
     Invoke-Build tests/EtcdHa.Benchmarks @('-c', 'Release', '-p:RunAnalyzers=false')
     $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll", '--scenarios'
@@ -353,6 +365,7 @@ switch ($Task) {
     'Soak' { Invoke-Soak }
     'Mutation' { Invoke-Mutation }
     'Package' { Invoke-Package }
+    'Docs' { Invoke-Docs }
     'Format' { Invoke-Program dotnet format "$root/EtcdHa.sln" --verify-no-changes }
     'Lab' { Invoke-Lab }
     'LabDown' { Invoke-Program $lab down }

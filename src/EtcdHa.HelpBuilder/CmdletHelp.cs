@@ -6,38 +6,31 @@ using System.Xml.Linq;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>Everything help says about one cmdlet: the engine's view of its syntax, its comments' texts.</summary>
+/// <summary>The help of one cmdlet. The syntax comes from PowerShell, and the text comes from the XML comments.</summary>
 internal sealed class CmdletHelp
 {
     private static readonly Dictionary<string, string> EngineParameters = new(StringComparer.Ordinal)
     {
-        ["WhatIf"] = "Shows what would be done. Nothing is changed.",
-        ["Confirm"] = "Asks before anything is changed.",
+        ["WhatIf"] = "Shows what the cmdlet would do. Nothing is changed.",
+        ["Confirm"] = "Prompts for confirmation before the cmdlet changes anything.",
     };
 
-    // Where every cmdlet's help leads: Get-Help -Online opens the first.
-    private static readonly Link[] CommonLinks =
-    [
-        new(
-            "Set up a High Availability etcd Cluster with kubeadm",
-            "https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/"),
-        new("about_EtcdHa", ""),
-        new("about_EtcdHa_Topology", ""),
-        new("about_EtcdHa_Errors", ""),
-    ];
+    private static readonly string[] CommonTopics = ["about_EtcdHa", "about_EtcdHa_Topology", "about_EtcdHa_Errors"];
 
     private readonly CmdletInfo _cmdlet;
     private readonly XmlComments _comments;
     private readonly XElement? _comment;
     private readonly object _instance;
+    private readonly DocSet _docs;
 
-    public CmdletHelp(CmdletInfo cmdlet, XmlComments comments)
+    public CmdletHelp(CmdletInfo cmdlet, XmlComments comments, DocSet docs)
     {
+        _docs = docs;
         _cmdlet = cmdlet;
         _comments = comments;
         _comment = comments.Of(cmdlet.ImplementingType);
 
-        // A fresh instance has the default values.
+        // The properties of a new instance hold the default values of the parameters.
         _instance = Activator.CreateInstance(cmdlet.ImplementingType)!;
     }
 
@@ -46,6 +39,8 @@ internal sealed class CmdletHelp
     public string Verb => _cmdlet.Verb;
 
     public string Noun => _cmdlet.Noun;
+
+    public TaskGroup Group => TaskGroup.Of(Name);
 
     public string Synopsis => XmlComments.Summary(_comment);
 
@@ -59,10 +54,12 @@ internal sealed class CmdletHelp
             [.. example.Elements("para").Select(XmlComments.Paragraph)])),
     ];
 
+    /// <summary>The related links. <c>Get-Help -Online</c> opens the first link.</summary>
     public IReadOnlyList<Link> Links =>
     [
+        Group.Online,
         .. (_comment?.Elements("seealso") ?? []).Select(link => new Link(XmlComments.Paragraph(link), link.Attribute("href")?.Value ?? "")),
-        .. CommonLinks,
+        .. Group.PagesIn(_docs).Select(page => page.Topic).OfType<string>().Union(CommonTopics).Select(topic => new Link(topic, "")),
     ];
 
     public IReadOnlyList<IReadOnlyList<Parameter>> Syntax =>
@@ -71,7 +68,7 @@ internal sealed class CmdletHelp
             .Select(set => Sorted(set.Parameters.Where(p => !p.Attributes.OfType<ParameterAttribute>().Any(a => a.DontShow)))),
     ];
 
-    /// <summary>Every parameter once, with the attributes it has in the first set it is in.</summary>
+    /// <summary>The distinct parameters. Each has the attributes from the first parameter set that contains it.</summary>
     public IReadOnlyList<Parameter> Parameters => Sorted(
         _cmdlet.ParameterSets.OrderByDescending(set => set.IsDefault).SelectMany(set => set.Parameters).DistinctBy(p => p.Name));
 
@@ -83,7 +80,7 @@ internal sealed class CmdletHelp
 
     public IReadOnlyList<TypeText> Outputs => [.. _cmdlet.OutputType.Select(output => Describe(output.Type)).DistinctBy(t => t.Name)];
 
-    // What a user would write first comes first: positions, then what must be given, then the order of the source.
+    // Positional parameters come first, then mandatory parameters, then the rest in source order.
     private Parameter[] Sorted(IEnumerable<CommandParameterInfo> parameters) =>
     [
         .. parameters.Where(p => !Cmdlet.CommonParameters.Contains(p.Name))
@@ -95,7 +92,7 @@ internal sealed class CmdletHelp
             .Select(Describe),
     ];
 
-    // A cmdlet's own parameters come before the inherited ones, whatever the order of the source files is.
+    // A cmdlet's own parameters come before inherited parameters, regardless of the order of the source files.
     private static int Depth(Type? type) => type is null ? 0 : 1 + Depth(type.BaseType);
 
     private Parameter Describe(CommandParameterInfo parameter)
@@ -120,7 +117,7 @@ internal sealed class CmdletHelp
 
     private PropertyInfo? Property(string name) => _cmdlet.ImplementingType.GetProperty(name);
 
-    // What a parameter left out means is the attribute's text where the cmdlet decides it later, else the property's first value.
+    // PSDefaultValue describes a default that is computed at run time. Otherwise, the default is the property's initial value.
     private string DefaultValue(PropertyInfo property)
         => property.GetCustomAttribute<PSDefaultValueAttribute>()?.Help ?? property.GetValue(_instance) switch
         {

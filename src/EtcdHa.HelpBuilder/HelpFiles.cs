@@ -3,30 +3,43 @@ using System.Management.Automation.Runspaces;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>The generated files of <c>en-US/</c>.</summary>
+/// <summary>Generates <c>en-US/</c>, <c>docs/cmdlets/</c>, and the error and topology references.</summary>
 internal static class HelpFiles
 {
-    public const string Maml = "EtcdHa.dll-Help.xml";
+    private static readonly string[] GeneratedFolders = ["en-US/", CmdletPages.Folder];
 
-    public const string Errors = "about_EtcdHa_Errors.help.txt";
-
-    public const string Topology = "about_EtcdHa_Topology.help.txt";
-
-    /// <summary>Generates every file's text.</summary>
-    /// <param name="root">The repository, built.</param>
-    /// <param name="comments">The folder of the compiler's EtcdHa.xml and EtcdHa.Model.xml.</param>
+    /// <summary>Returns the text of each generated file, by its path from the root of the repository.</summary>
+    /// <param name="root">The repository. The module must be built.</param>
+    /// <param name="comments">The folder that contains EtcdHa.xml and EtcdHa.Model.xml from the compiler.</param>
     public static IReadOnlyDictionary<string, string> Generate(string root, string comments)
     {
         XmlComments texts = XmlComments.Load(Path.Combine(comments, "EtcdHa.xml"), Path.Combine(comments, "EtcdHa.Model.xml"));
-        return new Dictionary<string, string>
-        {
-            [Maml] = MamlWriter.Write([.. Cmdlets(root).Select(cmdlet => new CmdletHelp(cmdlet, texts))]),
-            [Errors] = ErrorTopic.Write(Path.Combine(root, "src/EtcdHa.Model/Errors/Errors.resx")),
-            [Topology] = TopologyTopic.Write(Path.Combine(root, "src/EtcdHa.Core/Spec/Topology/etcd-topology.schema.json")),
-        };
+        DocPage[] references =
+        [
+            ErrorPage.Write(Path.Combine(root, "src/EtcdHa.Model/Errors/Errors.resx")),
+            TopologyPage.Write(Path.Combine(root, "src/EtcdHa.Core/Spec/Topology/etcd-topology.schema.json")),
+        ];
+        var docs = DocSet.Load(root, references);
+        CmdletHelp[] cmdlets = [.. Cmdlets(root).Select(cmdlet => new CmdletHelp(cmdlet, texts, docs))];
+        (string Path, string Text)[] files =
+        [
+            ("en-US/EtcdHa.dll-Help.xml", MamlWriter.Write(cmdlets)),
+            .. references.Select(page => (page.Path, page.Markdown)),
+            .. docs.Topics.Select(page => ($"en-US/{page.Topic}.help.txt", AboutTopic.Write(page, docs))),
+            .. new CmdletPages(cmdlets, docs).Write(),
+        ];
+        return files.ToDictionary();
     }
 
-    // The engine itself says what a cmdlet's syntax is, so that help cannot differ from what binds.
+    /// <summary>Returns the files in the generated folders whose cmdlet or page no longer exists.</summary>
+    public static string[] Obsolete(string root, IReadOnlyDictionary<string, string> generated) =>
+    [
+        .. GeneratedFolders
+            .SelectMany(folder => new DirectoryInfo(Path.Combine(root, folder)).EnumerateFiles().Select(file => folder + file.Name))
+            .Except(generated.Keys),
+    ];
+
+    // The syntax comes from PowerShell itself, so the help always matches the parameter binding.
     private static IEnumerable<CmdletInfo> Cmdlets(string root)
     {
         using var shell = PowerShell.Create(InitialSessionState.CreateDefault2());

@@ -6,7 +6,7 @@ using System.Xml.Linq;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>Writes MAML, the form of help that Get-Help reads for compiled cmdlets.</summary>
+/// <summary>Writes MAML, the help format that Get-Help reads for compiled cmdlets.</summary>
 internal static class MamlWriter
 {
     private static readonly XNamespace Msh = "http://msh";
@@ -17,7 +17,7 @@ internal static class MamlWriter
     public static string Write(IReadOnlyList<CmdletHelp> cmdlets)
     {
         var document = new XDocument(
-            new XComment(" Generated from the cmdlets' XML comments by src/EtcdHa.HelpBuilder. Edit there. "),
+            new XComment(" Generated from the cmdlets' XML comments by src/EtcdHa.HelpBuilder. Do not edit. "),
             new XElement(Msh + "helpItems", new XAttribute("schema", "maml"), cmdlets.Select(Cmdlet)));
         var text = new StringBuilder();
         XmlWriterSettings settings = new()
@@ -98,7 +98,7 @@ internal static class MamlWriter
         new XElement(Maml + "title", $"---------- Example {index + 1}: {example.Title} ----------"),
         new XElement(Dev + "code", example.Code),
 
-        // Get-Help puts no line between two examples; the empty paragraph does.
+        // Get-Help prints no blank line between examples, so an empty paragraph is added.
         new XElement(Dev + "remarks", example.Explanation.Append("").Select(text => new XElement(Maml + "para", text))));
 
     private static XElement Description(IEnumerable<string> paragraphs) =>

@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>The compiler's XML comments, read as help text.</summary>
+/// <summary>Reads the compiler's XML documentation files as help text.</summary>
 internal sealed partial class XmlComments
 {
     private readonly Dictionary<string, XElement> _members;
@@ -19,10 +19,10 @@ internal sealed partial class XmlComments
 
     public XElement? Of(PropertyInfo property) => _members.GetValueOrDefault($"P:{property.DeclaringType!.FullName}.{property.Name}");
 
-    /// <summary>The summary as one paragraph; empty when there is none.</summary>
+    /// <summary>Returns the summary as one paragraph, or an empty string if there is no summary.</summary>
     public static string Summary(XElement? member) => Paragraph(member?.Element("summary"));
 
-    /// <summary>The paragraphs below an element: each <c>para</c>, each list item, and text that stands in neither.</summary>
+    /// <summary>Returns a paragraph for each <c>para</c> and list item. An element without these is a single paragraph.</summary>
     public static IReadOnlyList<string> Paragraphs(XElement? element)
     {
         if (element is null)

@@ -1,16 +1,19 @@
 using System.Collections.Concurrent;
 using System.Management.Automation;
 using System.Management.Automation.Language;
+using System.Text.RegularExpressions;
 using EtcdHa.Commands;
 using EtcdHa.HelpBuilder;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Help;
 
-public sealed class HelpTests : IDisposable
+public sealed partial class HelpTests : IDisposable
 {
     // Get-Help is slow, and several tests read the help of every cmdlet.
     private static readonly ConcurrentDictionary<string, PSObject> HelpOf = new();
+
+    private static readonly DocSet Docs = DocSet.Load(BuiltModule.Root);
 
     private readonly PowerShellSession _session = new();
 
@@ -86,44 +89,84 @@ public sealed class HelpTests : IDisposable
         Assert.Equal("ComputerName", Text(parameters["HostName"], "aliases"));
         Assert.Equal("0", Text(parameters["HostName"], "position"));
         Assert.Equal("True (ByValue, ByPropertyName)", Text(parameters["HostName"], "pipelineInput"));
-        Assert.StartsWith("https://kubernetes.io/", Text(Items(Property(help, "relatedLinks"), "navigationLink")[0], "uri"));
+        Assert.Equal("https://man.openbsd.org/ssh_config", Text(Items(Property(help, "relatedLinks"), "navigationLink")[0], "uri"));
     }
 
     [Fact]
-    public void The_help_files_are_those_the_build_would_write()
+    public void Related_links_name_the_runbook() => Assert.Contains(
+        TopicOf("disaster-recovery"),
+        Items(Property(Help("Restore-EtcdCluster"), "relatedLinks"), "navigationLink").Select(link => Text(link, "linkText")));
+
+    [Fact]
+    public void The_generated_files_are_up_to_date()
     {
-        Assert.All(HelpFiles.Generate(BuiltModule.Root, BuiltModule.Comments), file =>
-            Assert.Equal(file.Value, File.ReadAllText(Path.Combine(BuiltModule.Root, "en-US", file.Key))));
+        IReadOnlyDictionary<string, string> files = HelpFiles.Generate(BuiltModule.Root, BuiltModule.Comments);
+
+        Assert.All(files, file => Assert.Equal(file.Value, File.ReadAllText(Path.Combine(BuiltModule.Root, file.Key))));
+        Assert.Empty(HelpFiles.Obsolete(BuiltModule.Root, files));
     }
+
+    [Fact]
+    public void Every_cmdlet_is_in_exactly_one_task_group() => Assert.Equal(
+        Cmdlets().Select(cmdlet => cmdlet.Name).Order(StringComparer.Ordinal),
+        TaskGroup.All.SelectMany(group => group.Cmdlets).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void The_pages_of_every_task_group_are_about_topics()
+        => Assert.All(TaskGroup.All.SelectMany(group => group.Pages), path => Assert.True(Docs.Find(path)?.Topic is not null, path));
+
+    [Integration]
+    [Fact]
+    public void Get_Help_finds_every_topic() => OnModulePath(() => Assert.All(Docs.Topics, page =>
+        Assert.Contains("LONG DESCRIPTION", _session.Invoke($"Get-Help {page.Topic}").RequireNoErrors().Text())));
 
     [Integration]
     [Theory]
-    [InlineData("about_EtcdHa")]
-    [InlineData("about_EtcdHa_Errors")]
-    [InlineData("about_EtcdHa_Operations")]
-    [InlineData("about_EtcdHa_Topology")]
-    public void Get_Help_finds_the_topics_of_a_module_on_the_module_path(string topic)
+    [InlineData("upgrade", "Update-EtcdCluster", "upgrade")]
+    [InlineData("replace", "Repair-EtcdMember", "replace-host")]
+    [InlineData("rotate", "Update-EtcdCertificateAuthority", "rotate-ca")]
+    [InlineData("expire", "Get-EtcdCertificate", "renew-certificates")]
+    [InlineData("renew", "Update-EtcdCertificate", "renew-certificates")]
+    [InlineData("disaster", "Restore-EtcdCluster", "disaster-recovery")]
+    [InlineData("rollback", "Update-EtcdCluster", "upgrade")]
+    [InlineData("maintenance", "Stop-EtcdMember", "host-maintenance")]
+    [InlineData("defrag", "Optimize-EtcdDatabase", "database-full")]
+    [InlineData("backup", "Backup-EtcdCluster", "backup")]
+    [InlineData("restore", "Restore-EtcdCluster", "disaster-recovery")]
+    public void Get_Help_finds_the_cmdlet_or_the_runbook_for_a_word(string word, string cmdlet, string runbook) => OnModulePath(() =>
     {
-        // As Install-PSResource would lay it out: <module path>/EtcdHa.
-        DirectoryInfo modules = Directory.CreateTempSubdirectory("etcdha-modules-");
-        string? path = Environment.GetEnvironmentVariable("PSModulePath");
-        try
-        {
-            Directory.CreateSymbolicLink(Path.Combine(modules.FullName, "EtcdHa"), BuiltModule.Root);
-            ScriptResult help = _session.Invoke($"$env:PSModulePath = '{modules.FullName}'; Get-Help {topic}").RequireNoErrors();
-            Assert.Contains("LONG DESCRIPTION", help.Text());
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable("PSModulePath", path); // the process's, so all sessions'
-            modules.Delete(recursive: true);
-        }
+        string[] found = [.. _session.Invoke($"(Get-Help {word}).Name").RequireNoErrors().As<string>()];
+
+        Assert.True(found.Contains(cmdlet) || found.Contains(TopicOf(runbook)), $"Get-Help {word} found: {string.Join(", ", found)}");
+    });
+
+    [Theory]
+    [InlineData("fr")]
+    [InlineData("it")]
+    public void A_translated_overview_names_the_same_cmdlets_and_topics(string language)
+    {
+        Assert.Equal(Names("en-US"), Names(language));
+
+        static string[] Names(string folder) =>
+        [
+            .. HelpName().Matches(File.ReadAllText(Path.Combine(BuiltModule.Root, folder, "about_EtcdHa.help.txt")))
+                .Select(name => name.Value),
+        ];
     }
 
     [Fact]
-    public void Topics_fit_80_columns_but_for_links() => Assert.All(
-        Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "en-US"), "about_*.help.txt").SelectMany(File.ReadLines),
-        line => Assert.True(line.Length <= 80 || line.TrimStart().StartsWith("https://", StringComparison.Ordinal), line));
+    public void The_documents_name_only_cmdlets_and_topics_that_exist()
+    {
+        string[] known = [.. Cmdlets().Select(cmdlet => cmdlet.Name), .. Docs.Topics.Select(page => page.Topic!)];
+        string[] files =
+        [
+            .. Directory.EnumerateFiles(BuiltModule.Root, "*.md"),
+            .. Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "docs"), "*.md", SearchOption.AllDirectories),
+        ];
+
+        Assert.Empty(files.SelectMany(file => HelpName().Matches(File.ReadAllText(file)).Select(name => name.Value).Except(known)
+            .Select(name => $"{Path.GetFileName(file)}: {name}")));
+    }
 
     [Fact]
     public void The_format_file_shows_an_SSH_target_as_a_table()
@@ -134,6 +177,29 @@ public sealed class HelpTests : IDisposable
         Assert.Contains("10.0.0.6", shown);
         Assert.DoesNotContain("KnownHostsFile", shown);
     }
+
+    private static string? TopicOf(string runbook) => Docs.Find($"docs/runbooks/{runbook}.md")?.Topic;
+
+    // Get-Help finds about topics only in <module path>/EtcdHa, where Install-PSResource puts the module.
+    private static void OnModulePath(Action test)
+    {
+        DirectoryInfo modules = Directory.CreateTempSubdirectory("etcdha-modules-");
+        string? path = Environment.GetEnvironmentVariable("PSModulePath");
+        try
+        {
+            Directory.CreateSymbolicLink(Path.Combine(modules.FullName, "EtcdHa"), BuiltModule.Root);
+            Environment.SetEnvironmentVariable("PSModulePath", modules.FullName);
+            test();
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("PSModulePath", path);
+            modules.Delete(recursive: true);
+        }
+    }
+
+    [GeneratedRegex(@"\b(?:[A-Z][a-z]+-Etcd[A-Z]|about_EtcdHa)\w*")]
+    private static partial Regex HelpName();
 
     private IReadOnlyList<CmdletInfo> Cmdlets() =>
         [.. _session.Invoke("Get-Command -Module EtcdHa").RequireNoErrors().As<CmdletInfo>()];

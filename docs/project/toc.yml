@@ -1,0 +1,10 @@
+- href: ../../README.md
+- href: ../../SECURITY.md
+- href: ../../CHANGELOG.md
+- href: ../../CONTRIBUTING.md
+- href: ../../ARCHITECTURE.md
+- href: ../../tests/Lab/README.md
+- href: ../../tests/Acceptance/README.md
+- href: ../../tests/Cluster/README.md
+- href: ../../tests/Faults.md
+- href: ../../tests/Mutation.md

@@ -1,0 +1,30 @@
+using System.Text.RegularExpressions;
+
+namespace EtcdHa.HelpBuilder;
+
+/// <summary>A Markdown page of the documentation.</summary>
+/// <param name="Path">The path from the root of the repository, with forward slashes.</param>
+/// <param name="Markdown">The text of the page.</param>
+internal sealed partial record DocPage(string Path, string Markdown)
+{
+    /// <summary>The about topic that the first line names, or null if the page has no topic comment.</summary>
+    public string? Topic => TopicComment().Match(Markdown) is { Success: true } comment ? comment.Groups[1].Value : null;
+
+    public string Title => TitleLine().Match(Markdown).Groups[1].Value;
+
+    /// <summary>Escapes plain text so that Markdown shows it unchanged.</summary>
+    public static string Escape(string text) => SpecialCharacter().Replace(text, @"\$0");
+
+    /// <summary>Returns the path, from the root of the repository, of a relative link on this page.</summary>
+    public string Resolve(string link) => new Uri(new Uri("https://repository/" + Path), link).AbsolutePath[1..];
+
+    [GeneratedRegex(@"\A<!-- topic: (about_\w+) -->")]
+    private static partial Regex TopicComment();
+
+    [GeneratedRegex("^# (.+)$", RegexOptions.Multiline)]
+    private static partial Regex TitleLine();
+
+    // An underscore inside a word, as in known_hosts, is not special.
+    [GeneratedRegex(@"[\\`*<\[\]|~$]|(?<![A-Za-z0-9])_|_(?![A-Za-z0-9])")]
+    private static partial Regex SpecialCharacter();
+}

@@ -1,0 +1,27 @@
+namespace EtcdHa.HelpBuilder;
+
+/// <summary>The pages in <c>docs/</c>, except those of the cmdlets.</summary>
+internal sealed class DocSet(IReadOnlyList<DocPage> pages)
+{
+    public IEnumerable<DocPage> Topics => pages.Where(page => page.Topic is not null);
+
+    /// <summary>Reads the pages. A generated page is used instead of its file, which may be stale.</summary>
+    public static DocSet Load(string root, params DocPage[] generated)
+    {
+        IEnumerable<DocPage> files = Directory.EnumerateFiles(Path.Combine(root, "docs"), "*.md", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(root, file).Replace('\\', '/'))
+            .Where(path => !path.StartsWith(CmdletPages.Folder, StringComparison.Ordinal))
+            .Select(path => new DocPage(path, File.ReadAllText(Path.Combine(root, path)).ReplaceLineEndings("\n")));
+        return new([.. generated.UnionBy(files, page => page.Path)]);
+    }
+
+    public DocPage? Find(string path) => pages.FirstOrDefault(page => page.Path == path);
+
+    /// <summary>Returns the topic or cmdlet that shows a page in a terminal, or the path if the page is not part of the help.</summary>
+    public string HelpName(string path) => path switch
+    {
+        CmdletPages.Index => "Get-Command -Module EtcdHa",
+        _ when path.StartsWith(CmdletPages.Folder, StringComparison.Ordinal) => Path.GetFileNameWithoutExtension(path),
+        _ => Find(path)?.Topic ?? path,
+    };
+}

@@ -1,0 +1,122 @@
+namespace EtcdHa.HelpBuilder;
+
+/// <summary>The cmdlets for one task of an operator. Add every new cmdlet to a group.</summary>
+/// <param name="Title">The heading in the cmdlet index.</param>
+/// <param name="Pages">The runbooks and other pages about the task. Each cmdlet lists them as related links.</param>
+/// <param name="Online">The upstream page that <c>Get-Help -Online</c> opens. The project has no public site of its own yet.</param>
+/// <param name="Cmdlets">The cmdlets, in the order of the index.</param>
+internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link Online, string[] Cmdlets)
+{
+    private const string Etcd = "https://etcd.io/docs/v3.6/";
+    private const string Kubernetes = "https://kubernetes.io/docs/";
+    private const string Kubeadm = Kubernetes + "setup/production-environment/tools/kubeadm/";
+    private const string KubeadmGuide = Kubeadm + "setup-ha-etcd-with-kubeadm/";
+    private const string Operating = Kubernetes + "tasks/administer-cluster/configure-upgrade-etcd/";
+
+    public static TaskGroup[] All { get; } =
+    [
+        new(
+            "Describe a cluster",
+            ["docs/concepts.md", "docs/topology.md"],
+            new("kubeadm configuration", Kubernetes + "reference/config-api/kubeadm-config.v1beta4/"),
+            [
+                "New-EtcdTopology", "New-EtcdMember", "Export-EtcdTopology", "Import-EtcdTopology", "Get-EtcdMemberIdentity",
+                "Get-EtcdImage", "Get-EtcdStaging", "Remove-EtcdStaging",
+            ]),
+        new(
+            "Connect over SSH",
+            ["docs/ssh.md"],
+            new("OpenSSH client configuration", "https://man.openbsd.org/ssh_config"),
+            ["Get-EtcdSshHostKey", "New-EtcdSshTarget"]),
+        new(
+            "Install a cluster",
+            ["docs/runbooks/install.md"],
+            new("Set up a High Availability etcd Cluster with kubeadm", KubeadmGuide),
+            ["Test-EtcdHost", "Install-EtcdCluster", "Get-EtcdPlan", "Export-EtcdPlan", "Import-EtcdPlan", "Invoke-EtcdPlan"]),
+        new(
+            "Install step by step",
+            ["docs/step-by-step.md", "docs/runbooks/install.md"],
+            new("Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster", KubeadmGuide + "#setting-up-the-cluster"),
+            [
+                "Install-EtcdKubeletService", "New-EtcdKubeadmConfig", "New-EtcdCertificateAuthority", "New-EtcdCertificateSet",
+                "Copy-EtcdMemberFiles", "Test-EtcdMemberFiles", "Install-EtcdImage", "New-EtcdStaticPodManifest", "Install-EtcdStaticPod",
+            ]),
+        new(
+            "Connect a control plane",
+            ["docs/runbooks/install.md"],
+            new("Creating Highly Available Clusters with kubeadm", Kubeadm + "high-availability/"),
+            ["New-EtcdExternalConfig", "Copy-EtcdClientFiles", "Test-EtcdExternalConfig", "Update-EtcdExternalConfig"]),
+        new(
+            "Check and monitor",
+            ["docs/runbooks/check-health.md", "docs/runbooks/unattended-jobs.md"],
+            new("Monitoring etcd", Etcd + "op-guide/monitoring/"),
+            [
+                "Get-EtcdCluster", "Test-EtcdClusterHealth", "Get-EtcdMember", "Compare-EtcdCluster", "Measure-EtcdCluster",
+                "Export-EtcdReport", "Export-EtcdStatus", "Format-EtcdHealth",
+            ]),
+        new(
+            "Replace, add or remove a member",
+            ["docs/runbooks/replace-host.md", "docs/runbooks/add-remove-member.md"],
+            new("etcd runtime reconfiguration", Etcd + "op-guide/runtime-configuration/"),
+            ["Repair-EtcdMember", "Add-EtcdMember", "Remove-EtcdMember", "Set-EtcdMember"]),
+        new(
+            "Renew certificates",
+            ["docs/runbooks/renew-certificates.md"],
+            new("Certificate Management with kubeadm", Kubernetes + "tasks/administer-cluster/kubeadm/kubeadm-certs/"),
+            ["Get-EtcdCertificate", "Update-EtcdCertificate", "New-EtcdCertificateRequest", "Import-EtcdCertificate"]),
+        new(
+            "Rotate or import the CA",
+            ["docs/runbooks/rotate-ca.md"],
+            new("etcd transport security model", Etcd + "op-guide/security/"),
+            ["Update-EtcdCertificateAuthority", "Import-EtcdCertificateAuthority"]),
+        new(
+            "Back up",
+            ["docs/runbooks/backup.md"],
+            new("Backing up an etcd cluster", Operating + "#backing-up-an-etcd-cluster"),
+            [
+                "Backup-EtcdCluster", "Get-EtcdBackup", "Remove-EtcdBackup", "Register-EtcdBackupSchedule", "Get-EtcdBackupSchedule",
+                "Unregister-EtcdBackupSchedule", "Copy-EtcdBackup", "Test-EtcdSnapshot", "Protect-EtcdSnapshot", "Unprotect-EtcdSnapshot",
+            ]),
+        new(
+            "Recover from a disaster",
+            ["docs/runbooks/disaster-recovery.md"],
+            new("etcd disaster recovery", Etcd + "op-guide/recovery/"),
+            ["Get-EtcdRecoveryOption", "Restore-EtcdCluster"]),
+        new(
+            "Upgrade and roll back",
+            ["docs/runbooks/upgrade.md"],
+            new("Upgrading etcd", Etcd + "upgrades/"),
+            ["Test-EtcdUpgrade", "Update-EtcdCluster"]),
+        new(
+            "Maintain a host",
+            ["docs/runbooks/host-maintenance.md"],
+            new("etcd failure modes", Etcd + "op-guide/failures/"),
+            ["Test-EtcdQuorum", "Stop-EtcdMember", "Start-EtcdMember", "Restart-EtcdMember", "Move-EtcdLeader"]),
+        new(
+            "Maintain the database",
+            ["docs/runbooks/database-full.md"],
+            new("etcd maintenance", Etcd + "op-guide/maintenance/"),
+            ["Get-EtcdAlarm", "Clear-EtcdAlarm", "Optimize-EtcdDatabase", "Compare-EtcdData"]),
+        new(
+            "Take over an existing cluster",
+            ["docs/runbooks/take-over.md"],
+            new("Operating etcd clusters for Kubernetes", Operating),
+            ["Import-EtcdCluster", "Import-EtcdKubeadmConfig"]),
+        new(
+            "Resume an interrupted run",
+            ["docs/operations.md"],
+            new("Operating etcd clusters for Kubernetes", Operating),
+            ["Get-EtcdRunJournal", "Unlock-EtcdHost"]),
+        new(
+            "Uninstall",
+            ["docs/operations.md"],
+            new("Operating etcd clusters for Kubernetes", Operating),
+            ["Uninstall-EtcdMember", "Uninstall-EtcdCluster"]),
+        new("Other", [], new("Operating etcd clusters for Kubernetes", Operating), []),
+    ];
+
+    /// <summary>Returns the group of a cmdlet. An unlisted cmdlet goes to the last group: the build succeeds, and a test fails.</summary>
+    public static TaskGroup Of(string cmdlet) => All.FirstOrDefault(group => group.Cmdlets.Contains(cmdlet), All[^1]);
+
+    public IEnumerable<DocPage> PagesIn(DocSet docs) => Pages.Select(docs.Find).OfType<DocPage>();
+}
