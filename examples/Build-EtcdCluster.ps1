@@ -1,21 +1,21 @@
 #requires -Version 7.4
 <#
 .SYNOPSIS
-The documented procedure for a highly available etcd cluster, from a topology file to a healthy cluster.
+Builds a highly available etcd cluster from a topology file.
 
 .DESCRIPTION
-Runs "Set up a High Availability etcd cluster with kubeadm" step by step: kubelet as service manager, kubeadm configurations,
-certificate authority and certificates, copy, check, static pods, health. It can be run again: what is already right stays untouched.
+Runs each step of the guide "Set up a High Availability etcd cluster with kubeadm". You can run the script again: it changes only
+what differs from the topology.
 Prints one line for each step and returns the health of every endpoint.
 
 .PARAMETER TopologyPath
-The topology file; New-EtcdTopology | Export-EtcdTopology writes one.
+The topology file. To create it, run New-EtcdTopology | Export-EtcdTopology.
 
 .PARAMETER StagingPath
-The folder on the workstation that keeps the configurations and certificates, with the CA's key.
+The folder on the workstation that stores the configurations, the certificates and the CA key.
 
 .PARAMETER TimeoutSec
-Seconds the cluster has to become healthy.
+The number of seconds to wait for the cluster to become healthy.
 
 .EXAMPLE
 ./Build-EtcdCluster.ps1 -TopologyPath ./etcd.yaml
@@ -51,9 +51,9 @@ $certificates = $configs | New-EtcdCertificateSet
 Write-Step '4. Create four certificates for each member' $certificates
 
 $files = $certificates | Copy-EtcdMemberFiles
-$wrong = $certificates | Test-EtcdMemberFiles | Where-Object { -not $_.Passed }
-if ($wrong) {
-    $wrong | Out-Host
+$failed = $certificates | Test-EtcdMemberFiles | Where-Object { -not $_.Passed }
+if ($failed) {
+    $failed | Out-Host
     throw 'The files on the hosts failed verification; see the rows above.'
 }
 Write-Step '5. Copy the files to the hosts and verify them' $files

@@ -1,23 +1,24 @@
 #requires -Version 7.4
 <#
 .SYNOPSIS
-The documented procedure as its page had it for Kubernetes 1.13 to 1.22, from a topology file to "cluster is healthy".
+Builds an etcd cluster as the kubeadm guide for Kubernetes 1.13 to 1.22 described it.
 
 .DESCRIPTION
-The same cmdlets as in Build-EtcdCluster.ps1: what they write follows from the topology's Kubernetes version and from the kubelet
-found on the hosts. For 1.13 that is a drop-in of flags, a v1beta1 configuration, certificates and a manifest as kubeadm 1.13 made
-them; the health is told in the words of etcdctl's cluster-health. It can be run again: what is already right stays untouched.
+Uses the same cmdlets as Build-EtcdCluster.ps1. The generated files depend on the Kubernetes version in the topology and on the kubelet
+on the hosts. For 1.13, the drop-in uses flags, the configuration uses v1beta1, and the certificates and manifest match kubeadm 1.13.
+You can run the script again: it changes only what differs from the topology.
 
-Shows each step's result, returns the lines of the health report and ends with etcdctl's exit code: 0, or 5 when not all is well.
+Shows the result of each step and returns the health in the format of "etcdctl cluster-health". The exit code is the same as etcdctl's:
+0 if the cluster is healthy, and 5 otherwise.
 
 .PARAMETER TopologyPath
-The topology file, with a kubernetesVersion of that time.
+The topology file, with a kubernetesVersion from 1.13 to 1.22.
 
 .PARAMETER StagingPath
-The folder on the workstation that keeps the configurations and certificates, with the CA's key.
+The folder on the workstation that stores the configurations, the certificates and the CA key.
 
 .PARAMETER TimeoutSec
-Seconds the cluster has to become healthy.
+The number of seconds to wait for the cluster to become healthy.
 
 .EXAMPLE
 ./Build-EtcdClusterOldPage.ps1 -TopologyPath ./etcd-1.13.yaml
@@ -35,24 +36,24 @@ param(
 $ErrorActionPreference = 'Stop'
 $topology = Import-EtcdTopology -Path $TopologyPath
 
-# "Configurer la kubelet pour être un gestionnaire de service pour etcd": flags only, without a configuration file.
+# Configure the kubelet as the service manager for etcd. These versions use flags instead of a configuration file.
 $topology | Install-EtcdKubeletService | Out-Host
 
-# Configurations, CA and certificates, made on the workstation in the place of HOST0.
+# Create the configurations, the CA and the certificates. The guide does this on HOST0; EtcdHa does it on the workstation.
 $configs = $topology | New-EtcdKubeadmConfig -StagingPath $StagingPath
 $configs | Out-Host
 $certificates = $configs | New-EtcdCertificateAuthority | New-EtcdCertificateSet
 $certificates | Out-Host
 
-# To the hosts, and the page's lists of files checked there.
+# Copy the files to the hosts and verify them.
 $certificates | Copy-EtcdMemberFiles | Out-Host
-$wrong = $certificates | Test-EtcdMemberFiles | Where-Object { -not $_.Passed }
-if ($wrong) {
-    $wrong | Out-Host
-    throw 'The files on the hosts are not what they should be; see the rows above.'
+$failed = $certificates | Test-EtcdMemberFiles | Where-Object { -not $_.Passed }
+if ($failed) {
+    $failed | Out-Host
+    throw 'The files on the hosts failed verification; see the rows above.'
 }
 
-# The manifests, and the cluster's health in the page's words.
+# Install the manifests and report the health in the guide's format.
 $pods = $certificates | Install-EtcdStaticPod
 $pods | Out-Host
 $health = $pods | Test-EtcdClusterHealth -Wait -Timeout $TimeoutSec | Format-EtcdHealth -Style V2

@@ -1,16 +1,16 @@
 #requires -Version 7.4
 <#
 .SYNOPSIS
-A health check for schedulers and monitors: exit code 0 when every endpoint is healthy and every certificate lasts, else 1.
+A health check for schedulers and monitoring. Exits with 0 if every endpoint is healthy and no certificate expires soon, and 1 otherwise.
 
 .PARAMETER TopologyPath
 The topology file.
 
 .PARAMETER StagingPath
-The staging folder; its healthcheck-client certificate is used to ask etcd.
+The staging folder. Its healthcheck-client certificate is used to query etcd.
 
 .PARAMETER DaysLeft
-Certificates on the hosts that end within this many days are reported.
+Certificates on the hosts that expire within this many days are reported.
 
 .EXAMPLE
 ./Test-EtcdCluster.ps1 -TopologyPath ./etcd.yaml -DaysLeft 45
@@ -32,8 +32,8 @@ $health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath -ThroughS
 $health | Out-Host
 
 $limit = [DateTimeOffset]::UtcNow.AddDays($DaysLeft)
-$ending = $topology | Test-EtcdMemberFiles -StagingPath $StagingPath | Where-Object { $_.NotAfter -and $_.NotAfter -lt $limit }
-$ending | Out-Host
+$expiring = $topology | Test-EtcdMemberFiles -StagingPath $StagingPath | Where-Object { $_.NotAfter -and $_.NotAfter -lt $limit }
+$expiring | Out-Host
 
-if ($ending -or ($health | Where-Object { -not $_.Healthy })) { exit 1 }
+if ($expiring -or ($health | Where-Object { -not $_.Healthy })) { exit 1 }
 exit 0

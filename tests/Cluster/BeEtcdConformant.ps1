@@ -1,7 +1,7 @@
-# Should -BeEtcdConformant: the hosts of a topology, and the cluster that runs on them, are as the topology says. For Pester 5 and 6: dot-source
-# it in BeforeAll, then:  $topology | Should -BeEtcdConformant -StagingPath ./etcd-staging
+# Should -BeEtcdConformant asserts that the hosts and the running cluster match a topology. It works with Pester 5 and 6.
+# Dot-source this file in BeforeAll, then write: $topology | Should -BeEtcdConformant -StagingPath ./etcd-staging
 
-# What Pester calls: what is tested, and -Not; the other parameters are Should's own and Compare-EtcdCluster's.
+# Pester supplies ActualValue, Negate, Because and CallerSessionState. The other parameters are passed to Compare-EtcdCluster.
 function Assert-EtcdConformance {
     param($ActualValue, [switch] $Negate, [string] $StagingPath, [switch] $SkipMembership, [string] $Because, $CallerSessionState)
     $compare = @{}
@@ -9,13 +9,13 @@ function Assert-EtcdConformance {
     $failed = $null
     $found = @($ActualValue | Compare-EtcdCluster @compare -ErrorVariable failed -ErrorAction SilentlyContinue | ForEach-Object { "$_" }) + @($failed | ForEach-Object { "$_" })
     $why = if ($Because) { " because $Because" } else { '' }
-    $text = if ($Negate) { "Expected $ActualValue to differ from its hosts$why, but nothing differs." }
-        else { "Expected the hosts of $ActualValue to be as it says$why, but:`n  " + ($found -join "`n  ") }
+    $text = if ($Negate) { "Expected $ActualValue to differ from its hosts$why, but found no difference." }
+        else { "Expected the hosts of $ActualValue to match the topology$why, but:`n  " + ($found -join "`n  ") }
     $succeeded = ($found.Count -eq 0) -ne [bool] $Negate
     [pscustomobject] @{ Succeeded = $succeeded; FailureMessage = if ($succeeded) { '' } else { $text } }
 }
 
-# Pester refuses a name that is taken, and a run has several test files.
+# Several test files can load this script, and Pester refuses to register an operator twice.
 if (-not (Get-ShouldOperator | Where-Object Name -eq BeEtcdConformant)) {
     Add-ShouldOperator -Name BeEtcdConformant -InternalName Assert-EtcdConformance -Test ${function:Assert-EtcdConformance}
 }

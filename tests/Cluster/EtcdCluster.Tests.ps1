@@ -1,16 +1,16 @@
 #requires -Version 7.4
 <#
 .SYNOPSIS
-Is your cluster healthy, and what its topology wants? For Pester 5.7 and 6.
+Tests that a cluster is healthy and matches its topology. Requires Pester 5.7 or 6.
 
 .PARAMETER Topology
-The topology's file, or the topology.
+A topology, or the path of a topology file.
 
 .PARAMETER StagingPath
-The staging folder the cluster was built with. Default: etcd-staging beside the topology's file.
+The staging folder of the cluster. Default: etcd-staging next to the topology file.
 
 .PARAMETER DaysLeft
-How long every certificate has to be valid at least.
+The minimum number of days for which every certificate must remain valid.
 #>
 param(
     [Parameter(Mandatory)] $Topology,
@@ -33,41 +33,41 @@ BeforeAll {
 }
 
 Describe 'The cluster' -Tag ReadOnly {
-    It 'has a leader, and goes on when a member is lost' {
+    It 'has a leader and tolerates the failure of a member' {
         $quorum.HasQuorum | Should -BeTrue -Because "$($quorum.Summary)"
         $quorum.Leader | Should -Not -BeNullOrEmpty
         if ($quorum.Voters -gt 2) { $quorum.SpareFailures | Should -BeGreaterThan 0 -Because "$($quorum.Summary)" }
     }
 
-    It 'has no other members than the topology' {
+    It 'has only members that are in the topology' {
         $quorum.Members | Where-Object { -not $_.Member } | Should -BeNullOrEmpty
     }
 
-    It 'is what its topology wants' {
-        # A text is the topology's path.
+    It 'matches its topology' {
+        # A string is the path of a topology file.
         if ($Topology -is [string]) { $Topology = Import-EtcdTopology $Topology }
         $Topology | Should -BeEtcdConformant @staging
     }
 }
 
 Describe 'Member <_>' -Tag ReadOnly -ForEach $members {
-    It 'is healthy, without an alarm' {
+    It 'is healthy and has no alarms' {
         $row = $health | Where-Object Member -EQ $_
         $row.Healthy | Should -BeTrue -Because $row.Error
         $row.Alarms | Should -BeNullOrEmpty
     }
 
-    It 'has certificates for some time' {
-        $files | Where-Object Member -EQ $_ | Where-Object NotAfter | Where-Object NotAfter -LT ([datetimeoffset]::Now.AddDays($DaysLeft)) | ForEach-Object { "$($_.Path) ends $($_.NotAfter)" } | Should -BeNullOrEmpty
+    It 'has no certificate that expires soon' {
+        $files | Where-Object Member -EQ $_ | Where-Object NotAfter | Where-Object NotAfter -LT ([datetimeoffset]::Now.AddDays($DaysLeft)) | ForEach-Object { "$($_.Path) expires $($_.NotAfter)" } | Should -BeNullOrEmpty
     }
 }
 
-Describe 'A change' -Tag Changing {
-    It 'is not needed: a second run has nothing to do' {
+Describe 'Maintenance' -Tag Changing {
+    It 'changes nothing when the installation is repeated' {
         (Install-EtcdCluster $Topology @staging -Confirm:$false 6>$null).Outcome | Should -Be 'Unchanged'
     }
 
-    It 'restarts one member after the other, and the cluster serves on' {
+    It 'keeps the cluster healthy through a rolling restart' {
         (Restart-EtcdMember $Topology @staging -Confirm:$false 6>$null).Details.Status | Sort-Object -Unique | Should -Be 'Restarted'
         Test-EtcdClusterHealth $Topology @staging -Quiet | Should -BeTrue
     }
