@@ -296,7 +296,7 @@ function Invoke-Docs {
     if (Test-Path $site) { Remove-Item $site -Recurse }
     # dotnet finds the DocFX version through the current folder. DocFX reports a broken link as a warning.
     Push-Location $root
-    try { Invoke-Program dotnet tool exec -y docfx '--' build docs/docfx.json --warningsAsErrors --logLevel warning }
+    try { Invoke-Program dotnet tool exec -y docfx '--' build docfx.json --warningsAsErrors --logLevel warning }
     finally { Pop-Location }
     "The site is in $site. To view it, run: dotnet tool exec -y docfx -- serve output/site"
 }

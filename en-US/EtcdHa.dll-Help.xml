@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="utf-8"?>
-<!-- Generated from the cmdlets' XML comments by src/EtcdHa.HelpBuilder. Edit there. -->
+<!-- Generated from the cmdlets' XML comments by src/EtcdHa.HelpBuilder. Do not edit. -->
 <helpItems schema="maml" xmlns="http://msh">
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
@@ -147,7 +147,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -158,7 +158,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -297,7 +297,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -308,7 +308,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -442,7 +442,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -454,7 +454,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -498,8 +498,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -644,7 +652,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -655,7 +663,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -777,7 +785,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -788,7 +796,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -910,7 +918,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -922,7 +930,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -982,8 +990,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -1139,7 +1151,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1150,7 +1162,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1284,7 +1296,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -1296,7 +1308,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -1340,8 +1352,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd maintenance</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -1788,8 +1804,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -2011,8 +2035,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd maintenance</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -2155,7 +2183,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2166,7 +2194,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2288,7 +2316,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2299,7 +2327,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2421,7 +2449,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -2433,7 +2461,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -2485,8 +2513,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -2641,7 +2673,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2652,7 +2684,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2785,7 +2817,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2796,7 +2828,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2930,7 +2962,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -2942,7 +2974,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -2994,8 +3026,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -3148,7 +3184,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3159,7 +3195,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3293,7 +3329,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3305,7 +3341,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3357,8 +3393,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -3438,7 +3482,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3449,7 +3493,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3511,7 +3555,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3523,7 +3567,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3569,6 +3613,10 @@
       <maml:navigationLink>
         <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -3792,7 +3840,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3803,7 +3851,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4017,7 +4065,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4028,7 +4076,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4230,7 +4278,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4241,7 +4289,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4447,7 +4495,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4459,7 +4507,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4528,8 +4576,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -4618,7 +4674,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4629,7 +4685,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4691,7 +4747,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4703,7 +4759,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4772,8 +4828,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -4865,7 +4929,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4876,7 +4940,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4950,7 +5014,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4962,7 +5026,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -5006,15 +5070,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -5175,8 +5243,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -5389,8 +5465,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd maintenance</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -5491,8 +5571,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -5714,8 +5798,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -6162,8 +6250,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -6466,8 +6558,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -6770,15 +6862,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -7017,8 +7113,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -7206,15 +7310,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -7487,6 +7595,10 @@
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -7721,8 +7833,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -7960,8 +8072,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd disaster recovery</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/recovery/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -8232,8 +8348,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Operations</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -8419,8 +8539,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>OpenSSH client configuration</maml:linkText>
+        <maml:uri>https://man.openbsd.org/ssh_config</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Ssh</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -8521,15 +8645,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -8616,7 +8744,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8627,7 +8755,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8700,7 +8828,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8711,7 +8839,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8784,7 +8912,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8795,7 +8923,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8881,7 +9009,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -8893,7 +9021,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -8954,8 +9082,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -9048,7 +9180,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9059,7 +9191,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9133,7 +9265,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9145,7 +9277,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9189,8 +9321,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd transport security model</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/security/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RotateCa</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -9334,7 +9470,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9345,7 +9481,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9454,7 +9590,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9465,7 +9601,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9599,7 +9735,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9611,7 +9747,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9680,8 +9816,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -9846,8 +9986,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -9970,6 +10114,10 @@
       <maml:navigationLink>
         <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -10097,15 +10245,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -10292,7 +10444,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10303,7 +10455,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10473,7 +10625,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10485,7 +10637,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10539,6 +10691,10 @@
       <maml:navigationLink>
         <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -10671,7 +10827,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10682,7 +10838,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10792,7 +10948,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10804,7 +10960,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10856,8 +11012,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -11013,7 +11177,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11024,7 +11188,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11158,7 +11322,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11170,7 +11334,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11222,8 +11386,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -11410,7 +11582,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11421,7 +11593,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11579,7 +11751,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11591,7 +11763,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11643,8 +11815,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -11776,7 +11956,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11787,7 +11967,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11897,7 +12077,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11909,7 +12089,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11963,6 +12143,10 @@
       <maml:navigationLink>
         <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12234,8 +12418,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12353,7 +12545,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12364,7 +12556,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12462,7 +12654,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12474,7 +12666,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12518,8 +12710,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd failure modes</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12577,7 +12773,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12588,7 +12784,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12626,7 +12822,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12638,7 +12834,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12682,8 +12878,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12765,7 +12969,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12776,7 +12980,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12838,7 +13042,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12850,7 +13054,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12894,8 +13098,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12977,7 +13185,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12988,7 +13196,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13050,7 +13258,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13062,7 +13270,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13114,8 +13322,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -13245,7 +13461,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13256,7 +13472,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13365,7 +13581,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13376,7 +13592,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13486,7 +13702,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13498,7 +13714,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13550,8 +13766,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -13633,7 +13853,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13644,7 +13864,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13706,7 +13926,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13718,7 +13938,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13778,8 +13998,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -14141,15 +14369,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -14711,8 +14943,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>OpenSSH client configuration</maml:linkText>
+        <maml:uri>https://man.openbsd.org/ssh_config</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Ssh</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -14783,7 +15019,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -14794,7 +15030,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -14844,7 +15080,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -14856,7 +15092,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -14908,8 +15144,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -16459,15 +16703,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -16652,7 +16900,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -16663,7 +16911,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -16833,7 +17081,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16845,7 +17093,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16897,8 +17145,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd maintenance</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -16958,7 +17210,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -16969,7 +17221,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17007,7 +17259,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17019,7 +17271,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17063,8 +17315,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -17210,7 +17466,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17221,7 +17477,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17343,7 +17599,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17355,7 +17611,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17407,8 +17663,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -17515,7 +17775,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17526,7 +17786,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17612,7 +17872,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17624,7 +17884,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17676,8 +17936,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -17836,7 +18100,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17847,7 +18111,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17981,7 +18245,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17993,7 +18257,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18045,8 +18309,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -18116,7 +18388,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18127,7 +18399,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18175,7 +18447,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18186,7 +18458,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18248,7 +18520,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18260,7 +18532,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18312,15 +18584,19 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>kubeadm configuration</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -18522,7 +18798,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18533,7 +18809,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18715,7 +18991,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18727,7 +19003,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18779,8 +19055,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -18922,7 +19206,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18933,7 +19217,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19055,7 +19339,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19067,7 +19351,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19119,8 +19403,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd failure modes</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -19312,7 +19600,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19323,7 +19611,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19490,7 +19778,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19501,7 +19789,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19646,7 +19934,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19657,7 +19945,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19851,7 +20139,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19863,7 +20151,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19924,8 +20212,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd disaster recovery</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/recovery/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -20097,7 +20389,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20108,7 +20400,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20258,7 +20550,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20269,7 +20561,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20427,7 +20719,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -20439,7 +20731,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -20491,8 +20783,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -20784,8 +21084,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -20917,7 +21217,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20928,7 +21228,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21038,7 +21338,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21050,7 +21350,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21094,8 +21394,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd failure modes</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -21238,7 +21542,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21249,7 +21553,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21371,7 +21675,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21383,7 +21687,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21427,8 +21731,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd failure modes</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -22105,8 +22413,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -22508,8 +22824,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -23012,6 +23332,10 @@
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -23373,8 +23697,16 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -23791,8 +24123,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd failure modes</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -23911,7 +24247,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23922,7 +24258,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24018,7 +24354,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24029,7 +24365,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24139,7 +24475,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24151,7 +24487,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24228,8 +24564,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -24662,8 +25002,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Upgrading etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/upgrades/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UpgradeRollback</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -24793,7 +25137,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24804,7 +25148,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24914,7 +25258,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24926,7 +25270,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24978,8 +25322,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Operations</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -25123,7 +25471,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25134,7 +25482,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25256,7 +25604,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25268,7 +25616,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25320,8 +25668,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Operations</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -25439,7 +25791,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25450,7 +25802,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25548,7 +25900,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25560,7 +25912,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25604,8 +25956,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Operations</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -25675,7 +26031,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25686,7 +26042,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25736,7 +26092,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25748,7 +26104,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25792,8 +26148,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -25900,7 +26260,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25911,7 +26271,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -25997,7 +26357,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26009,7 +26369,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26053,8 +26413,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Backing up an etcd cluster</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -26243,7 +26607,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26254,7 +26618,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26412,7 +26776,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26424,7 +26788,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26492,8 +26856,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -26688,7 +27056,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26699,7 +27067,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26820,7 +27188,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26831,7 +27199,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27001,7 +27369,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27013,7 +27381,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27073,8 +27441,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>etcd transport security model</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/security/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RotateCa</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -27272,7 +27644,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27283,7 +27655,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27467,7 +27839,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27478,7 +27850,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27627,7 +27999,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27638,7 +28010,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27832,7 +28204,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27844,7 +28216,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27912,8 +28284,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Upgrading etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/upgrades/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UpgradeRollback</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -28070,7 +28446,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
           <maml:description>
-            <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -28081,7 +28457,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
           <maml:name>Confirm</maml:name>
           <maml:description>
-            <maml:para>Asks before anything is changed.</maml:para>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -28215,7 +28591,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
-          <maml:para>Shows what would be done. Nothing is changed.</maml:para>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -28227,7 +28603,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
         <maml:name>Confirm</maml:name>
         <maml:description>
-          <maml:para>Asks before anything is changed.</maml:para>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -28279,8 +28655,12 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
