@@ -23,12 +23,12 @@ internal static class NewCluster
             () => BuildAsync(bench.Warm, cluster, Steps),
             () => ColdAsync(bench, cluster, memory),
             () => BuildAsync(bench.Warm, cluster, Install + " -SkipHostCheck"));
-        yield return new("Install-EtcdCluster, warm, 3 members", took[2], "the floor", took[0]) { Target = 1.3 };
-        yield return new("Install-EtcdCluster, warm, 3 members", took[2], "the page", took[1]) { Target = WithKubeadm(0.6) };
-        yield return new("the same with -SkipHostCheck, as the page has none", took[5], "the page", took[1]);
-        yield return new("README's pipeline of single steps, warm", took[3], "the floor", took[0]) { Target = 1.5 };
-        yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "the page", took[1]);
-        yield return new("its peak memory beyond an empty pwsh", memory) { Unit = "MB", Target = 60 };
+        yield return new("Install-EtcdCluster, warm, 3 members", took[2], "baseline", took[0]) { Target = 1.3 };
+        yield return new("Install-EtcdCluster, warm, 3 members", took[2], "kubeadm guide", took[1]) { Target = WithKubeadm(0.6) };
+        yield return new("the same with -SkipHostCheck, as the guide has no preflight checks", took[5], "kubeadm guide", took[1]);
+        yield return new("README's pipeline of single steps, warm", took[3], "baseline", took[0]) { Target = 1.5 };
+        yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "kubeadm guide", took[1]);
+        yield return new("peak memory above an empty pwsh", memory) { Unit = "MB", Target = 60 };
         await cluster.ResetAsync();
     }
 
@@ -46,9 +46,9 @@ internal static class NewCluster
             List<double>[] took = await Rounds.TakeAsync(
                 3, () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => ColdAsync(bench, cluster, memory));
             string what = $"Install-EtcdCluster in a new pwsh, {members} member{(members > 1 ? "s" : "")}";
-            yield return new(what, took[2], "the floor", took[0]);
-            yield return new(what, took[2], "the page", took[1]);
-            yield return new("its peak memory beyond an empty pwsh", memory) { Unit = "MB" };
+            yield return new(what, took[2], "baseline", took[0]);
+            yield return new(what, took[2], "kubeadm guide", took[1]);
+            yield return new("peak memory above an empty pwsh", memory) { Unit = "MB" };
             await cluster.ResetAsync();
         }
     }
@@ -68,7 +68,7 @@ internal static class NewCluster
             string topologies = string.Join("; ", clusters.Select(c => c.Topology));
             double took = await prompt.RunAsync($"{bench.Import}; & {{ {topologies} }} | {Install}");
             yield return new($"Install-EtcdCluster in a new pwsh, {count} × {members} member{(members > 1 ? "s" : "")}, once", [took]);
-            yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
+            yield return new("peak memory above an empty pwsh", [prompt.Memory]) { Unit = "MB" };
             await Task.WhenAll(clusters.Select(cluster => cluster.RivalAsync("reset")));
         }
     }
@@ -79,7 +79,7 @@ internal static class NewCluster
         string copy = $"if (-not ({cluster.Topology} | Copy-EtcdMemberFiles | Test-EtcdMemberFiles -Quiet)) {{ throw 'wrong files' }}";
         List<double>[] took = await Rounds.TakeAsync(
             5, () => StagedAsync(() => bench.Warm.RunAsync(copy)), () => StagedAsync(() => cluster.RivalAsync("copy")));
-        yield return new("files of 3 members copied and checked", took[0], "scp and ssh in turn", took[1]);
+        yield return new("files of 3 members copied and checked", took[0], "sequential scp and ssh", took[1]);
 
         async Task<double> StagedAsync(Func<Task<double>> work)
         {
@@ -125,8 +125,8 @@ internal static class NewCluster
                 members == 3 ? 5 : 1,
                 () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
             string name = $"Install-EtcdCluster, warm, {what}{(members == 3 ? "" : $", {members} members, once")}";
-            yield return new(name, took[2], "the floor", took[0]);
-            yield return new(name, took[2], "the page", took[1]) { Target = members == 3 ? WithKubeadm(target) : null };
+            yield return new(name, took[2], "baseline", took[0]);
+            yield return new(name, took[2], "kubeadm guide", took[1]) { Target = members == 3 ? WithKubeadm(target) : null };
             await cluster.ResetAsync();
         }
     }

@@ -9,7 +9,7 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <param name="RivalSamples">Its values.</param>
 internal sealed record Row(string What, IReadOnlyList<double> Samples, string? Rival = null, IReadOnlyList<double>? RivalSamples = null)
 {
-    public const string Heading = "| what | EtcdHa | rival | takes | ratio | target |\n| --- | --: | --- | --: | --: | --- |";
+    public const string Heading = "| Scenario | EtcdHa | Compared with | Time | Ratio | Target |\n| --- | --: | --- | --: | --: | --- |";
 
     public string Unit { get; init; } = "ms";
 

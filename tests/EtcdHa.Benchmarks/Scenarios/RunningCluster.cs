@@ -57,12 +57,12 @@ internal static class RunningCluster
         string boot = $"{drill} | Test-EtcdSnapshot -Boot -Topology {cluster.Folder}/etcd.yaml";
         await cluster.RivalAsync("fill", "20");
         List<double>[] took = await Rounds.TakeAsync(5, () => bench.Warm.RunAsync(drill), () => bench.Warm.RunAsync(boot));
-        yield return new("backup of 20 MB, proven by the members", took[0]) { Target = 3000 };
-        yield return new("the same, and an etcd started with it", took[1]) { Target = 3000 };
+        yield return new("backup of 20 MB, verified against the members", took[0]) { Target = 3000 };
+        yield return new("the same, with a test start of etcd", took[1]) { Target = 3000 };
         await cluster.RivalAsync("fill", "480");
         using Prompt prompt = await Prompt.StartAsync();
         yield return new("backup of 500 MB in a new pwsh, once", [await prompt.RunAsync($"{bench.Import}; {drill}")]);
-        yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB", Target = 100 };
+        yield return new("peak memory above an empty pwsh", [prompt.Memory]) { Unit = "MB", Target = 100 };
         await cluster.ResetAsync();
     }
 
@@ -89,7 +89,7 @@ internal static class RunningCluster
                     double took = await prompt.RunAsync($"{bench.Import}; & {{ {topologies} }} | {cmdlet}");
                     string what = cmdlet == SecondRun ? "second run" : cmdlet;
                     yield return new($"{what} in a new pwsh, {count} cluster{(count > 1 ? "s" : "")}, once", [took]);
-                    yield return new("its peak memory beyond an empty pwsh", [prompt.Memory]) { Unit = "MB" };
+                    yield return new("peak memory above an empty pwsh", [prompt.Memory]) { Unit = "MB" };
                 }
             }
 

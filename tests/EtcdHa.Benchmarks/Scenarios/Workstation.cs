@@ -28,13 +28,13 @@ internal static class Workstation
     {
         List<double>[] many = await Rounds.TakeAsync(3, () => MakeAsync("ECDSA-P256", 100));
         List<double>[] one = await Rounds.TakeAsync(21, () => MakeAsync("ECDSA-P256", 1));
-        yield return new("artefacts of 3 members, P-256", one[0]) { Target = 20 };
-        yield return new("artefacts of 100 clusters, P-256", many[0]) { Target = 1500 };
+        yield return new("generating files for 3 members, P-256", one[0]) { Target = 20 };
+        yield return new("generating files for 100 clusters, P-256", many[0]) { Target = 1500 };
         List<double>[] rsa = await Rounds.TakeAsync(
             5,
             () => MakeAsync("RSA-2048", 1),
             () => Rounds.TimeAsync(() => Programs.RunAsync("sh", "for key in $(seq 13); do openssl genrsa 2048; done", "-e")));
-        yield return new("artefacts of 3 members, RSA-2048", rsa[0], "13 times openssl genrsa", rsa[1]);
+        yield return new("generating files for 3 members, RSA-2048", rsa[0], "13 times openssl genrsa", rsa[1]);
 
         async Task<double> MakeAsync(string algorithm, int clusters)
         {
@@ -57,7 +57,7 @@ internal static class Workstation
             11,
             () => Rounds.TimeAsync(() => Task.FromResult(KnownHostsStore.Load(target).KnownTypes(target.KnownHostsName).Single())),
             () => Rounds.TimeAsync(() => Programs.RunAsync("ssh-keygen", "", "-F", "host10000", "-f", file)));
-        yield return new("a host among 10,000 hashed ones of known_hosts", took[0], "ssh-keygen -F", took[1]);
+        yield return new("lookup among 10,000 hashed known_hosts entries", took[0], "ssh-keygen -F", took[1]);
     }
 
     /// <summary>2 GiB with 1.5 million keys, in this process.</summary>
@@ -73,8 +73,8 @@ internal static class Workstation
         List<double>[] took = await Rounds.TakeAsync(
             3, () => Rounds.TimeAsync(() => Task.Run(Check)), () => Rounds.TimeAsync(() => Programs.RunAsync("sha256sum", "", path)));
         using var self = Process.GetCurrentProcess();
-        yield return new("a snapshot of 2 GiB checked", took[0], "sha256sum", took[1]) { Target = 4 };
-        yield return new("its peak memory", [(self.PeakWorkingSet64 - before) >> 20]) { Unit = "MB", Target = 100 };
+        yield return new("verifying a 2 GiB snapshot", took[0], "sha256sum", took[1]) { Target = 4 };
+        yield return new("peak memory", [(self.PeakWorkingSet64 - before) >> 20]) { Unit = "MB", Target = 100 };
 
         void Check()
         {
