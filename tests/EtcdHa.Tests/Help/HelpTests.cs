@@ -198,7 +198,7 @@ public sealed partial class HelpTests : IDisposable
         }
     }
 
-    [GeneratedRegex(@"\b(?:[A-Z][a-z]+-Etcd[A-Z]|about_EtcdHa)\w*")]
+    [GeneratedRegex(@"\b(?:[A-Z][a-z]+-Etcd[A-Z]|about_EtcdHa)\w*\b(?!\.ps1)")]
     private static partial Regex HelpName();
 
     private IReadOnlyList<CmdletInfo> Cmdlets() =>
