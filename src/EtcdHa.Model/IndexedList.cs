@@ -3,15 +3,19 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace EtcdHa;
 
-/// <summary>A record's list as PowerShell needs it. It has an indexer, which the list the compiler makes of a collection expression has
-/// not: PowerShell then takes <c>$topology.Members[0]</c> for the whole list, without an error. And its text is its items, so that a column
-/// of Export-Csv holds them and not the name of a type. Records with equal items are equal.</summary>
+/// <summary>
+/// Creates lists for record properties that work well in PowerShell. The lists have a public indexer: a list that the compiler generates
+/// from a collection expression has none, so <c>$topology.Members[0]</c> would silently return the whole list. ToString returns the items,
+/// so Export-Csv writes the items instead of a type name. Lists with equal items are equal, so record equality works.
+/// </summary>
 internal static class IndexedList
 {
     [return: NotNullIfNotNull(nameof(list))]
     public static IReadOnlyList<T>? Of<T>(IReadOnlyList<T>? list) => list is null or Items<T> ? list : new Items<T>([.. list]);
 
-    /// <summary>What a list is that nobody sets: an initializer does not go through <c>init</c>.</summary>
+    /// <summary>
+    /// Returns an empty list for use as a property default. Property initializers bypass the <c>init</c> accessor that wraps other lists.
+    /// </summary>
     public static IReadOnlyList<T> Empty<T>() => new Items<T>([]);
 
     private sealed class Items<T>(T[] items) : ReadOnlyCollection<T>(items)

@@ -52,7 +52,7 @@ Describe 'The documented procedure' {
             $shown = $plan | Out-String -Width 120
             $shown | Should -Match "(?m)^$first .*kubelet"
             $shown | Should -Match '(?m)^  \+ /etc/kubernetes/manifests/etcd\.yaml'
-            $shown.Trim() | Should -Match 'Plan: .*no member runs yet\.$'
+            $shown.Trim() | Should -Match 'Plan: .*no member is running yet\.$'
             $staging | Should -Not -Exist
             $file = Join-Path $TestDrive 'plan.json'
             $plan | Export-EtcdPlan $file

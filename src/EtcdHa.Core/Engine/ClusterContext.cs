@@ -20,11 +20,11 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Who makes the changes, for the hosts' locks and journals.</summary>
+    /// <summary>The run that makes the changes, as recorded in the hosts' locks and journals.</summary>
     /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
     public HostRun Run { get => field ?? throw new InvalidOperationException("This operation may not change a host."); init; }
 
-    /// <summary>For connections other than those to the members' hosts.</summary>
+    /// <summary>SSH access to hosts other than the members' hosts.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 
     /// <summary>The cluster guard that the command has passed; null if there is none.</summary>
@@ -34,26 +34,29 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public OperationLog Log => new(Events.Verbose, Events.Warning);
 
-    /// <summary>The same cluster, described by another topology.</summary>
+    /// <summary>Returns a copy of this context with another topology of the same cluster.</summary>
     public ClusterContext With(EtcdTopology topology) => this with { Topology = topology };
 
-    /// <summary>The same cluster, with other receivers for progress and failed hosts.</summary>
+    /// <summary>Returns a copy of this context with other event callbacks.</summary>
     public ClusterContext With(RunEvents events) => this with { Events = events };
 
     /// <summary>Allows changes from now on. The first change of a host takes that host's lock.</summary>
     public void BeginChanges() => Hosts.Begin(Run);
 
-    /// <summary>A guard remembers how long the cluster has been stable, so an operation keeps one for all its disruptions.</summary>
+    /// <summary>
+    /// Creates a quorum guard. The guard tracks how long the cluster has been stable, so an operation must use the same guard for all its
+    /// disruptions.
+    /// </summary>
     public QuorumGuard NewQuorumGuard() => new(Topology, Hosts, Etcd, Settings, Log, Clock);
 
-    /// <summary>Starts a wait that observes at the interval of <see cref="Settings"/>.</summary>
+    /// <summary>Starts a polling loop with the poll interval from <see cref="Settings"/>.</summary>
     public Poll StartPoll(TimeSpan timeout) => new(Clock, timeout, Settings.PollInterval);
 
     /// <summary>Queries all members, and the hosts of <paramref name="hostsOf"/>. Changes nothing.</summary>
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
 
-    /// <summary>The status of members, with etcd's last log lines for those that are not healthy.</summary>
+    /// <summary>Returns the status of members. For an unhealthy member, the status includes etcd's last log lines.</summary>
     /// <param name="members">Null for all members that the topology or the cluster has.</param>
     public async Task<List<EtcdMemberStatus>> StatusOfAsync(
         ClusterView view, IReadOnlyList<EtcdMember>? members, CancellationToken cancellationToken)
@@ -62,11 +65,13 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         return [.. all.Where(status => members is null || members.Any(member => member.Name == status.Member?.Name))];
     }
 
-    /// <summary>Locks those of some hosts that can be reached, for a procedure that need not keep a quorum.</summary>
+    /// <summary>Locks the reachable hosts of the given members. Used by procedures that do not need to keep a quorum.</summary>
     public Task LockReachableAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => ClusterLock.AcquireReachableAsync(Hosts, members, cancellationToken);
 
-    /// <summary>Works on hosts in parallel. A host that fails goes to <see cref="RunEvents.HostFailed"/>, and the others go on.</summary>
+    /// <summary>
+    /// Works on hosts in parallel. A failed host is reported to <see cref="RunEvents.HostFailed"/>, and the other hosts continue.
+    /// </summary>
     public Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
         => ParallelHosts.ForEachHostAsync(members, Settings.ThrottleLimit, Events, work, cancellationToken);
@@ -82,8 +87,10 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         failures.ThrowIfAny();
     }
 
-    /// <summary>Disrupts one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. The member that fails and those that are
-    /// skipped because of it go to <see cref="RunEvents.HostFailed"/>.</summary>
+    /// <summary>
+    /// Disrupts one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. If a member fails, that member and the skipped members
+    /// after it are reported to <see cref="RunEvents.HostFailed"/>.
+    /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
         CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumStep step = EtcdQuorumStep.Restart)
@@ -93,14 +100,14 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             cancellationToken, areCutOff, step);
 
     /// <summary>Observes the hosts of a request in parallel.</summary>
-    /// <returns>The results in the order of the request's members, without those of hosts that failed.</returns>
+    /// <returns>The results in the order of the request's members. Failed hosts are omitted.</returns>
     public async Task<IReadOnlyList<T>> ObserveHostsAsync<T>(
         PlanRequest request, Func<HostSession, MemberTarget, CancellationToken, Task<T>> observe, CancellationToken cancellationToken)
     {
         var observed = new ConcurrentDictionary<string, T>(StringComparer.Ordinal);
         await ForEachHostAsync(request.Members, async (member, token) =>
         {
-            Events.Progress(member, "Looking");
+            Events.Progress(member, "Inspecting");
             HostSession session = await Hosts.OpenAsync(member, token);
             observed[member.Name] = await observe(session, request.Target(member, session), token);
         }, cancellationToken);

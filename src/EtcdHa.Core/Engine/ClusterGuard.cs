@@ -11,9 +11,11 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Every command that changes a member's host passes this guard first. The guard inspects all reachable hosts, also those that
-/// the command is not aimed at, and applies <see cref="SafetyRules"/>. Afterwards it keeps the command from connecting to a host of another
-/// cluster, and it checks the rules again when the command takes the hosts' locks.</summary>
+/// <summary>
+/// The safety check that every command passes before it changes a member's host. The guard inspects all reachable hosts, including hosts
+/// that the command does not target, and applies <see cref="SafetyRules"/>. Afterwards the guard blocks connections to hosts of another
+/// cluster, and checks the rules again when the command takes the hosts' locks.
+/// </summary>
 /// <param name="hosts">The command's connections.</param>
 /// <param name="newHealth">Creates a client for etcd's API.</param>
 internal sealed class ClusterGuard(
@@ -34,8 +36,9 @@ internal sealed class ClusterGuard(
 
     public ChangeRequest Request => request;
 
-    /// <summary>The topology to work with. It has the cluster's ID if the cluster has been bootstrapped, also where none was
-    /// recorded.</summary>
+    /// <summary>
+    /// The topology to work with. If the cluster has been bootstrapped, the topology has the cluster ID, even if no ID was recorded.
+    /// </summary>
     public EtcdTopology Topology
         => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
 
@@ -53,7 +56,7 @@ internal sealed class ClusterGuard(
         hosts.Guard = this;
     }
 
-    /// <summary>Applies the identity rule to the host that a member is about to get.</summary>
+    /// <summary>Checks that a member's new host does not belong to another cluster.</summary>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
     public async Task CheckNewHostAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -64,8 +67,10 @@ internal sealed class ClusterGuard(
         }
     }
 
-    /// <summary>Completes the bookkeeping of earlier runs: records the cluster ID, and removes the working files of a finished restore.
-    /// Not for -WhatIf.</summary>
+    /// <summary>
+    /// Completes the bookkeeping of earlier runs: records the cluster ID, and removes the working files of a finished restore. Must not be
+    /// called with -WhatIf.
+    /// </summary>
     public async Task SettleAsync(HostRun run, CancellationToken cancellationToken)
     {
         if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
@@ -164,7 +169,7 @@ internal sealed class ClusterGuard(
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 
-    // Only members that are seen to run are queried, so a host that is down costs no further timeout.
+    // Only members with a running etcd are queried, so a host that is down does not cause a second timeout.
     private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         EtcdTopology running = topology with
@@ -189,13 +194,13 @@ internal sealed class ClusterGuard(
         }
         catch (EtcdCertificateException)
         {
-            // Without a client certificate the hosts' facts must do. A command that needs etcd's API reports this error itself.
+            // Without a client certificate, only the hosts' facts are available. A command that needs etcd's API reports this error itself.
             return facts;
         }
     }
 
-    // Without a quorum, the hosts' files say who the members were last. An address that is not in the topology belongs either to a host
-    // that is gone, which the operator has replaced in the topology, or to a live member that a stale topology does not know.
+    // Without a quorum, the last known member list comes from the hosts' files. A listed address that is not in the topology belongs either
+    // to a lost host that the operator has replaced in the topology, or to a live member that is missing from a stale topology.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -205,7 +210,7 @@ internal sealed class ClusterGuard(
                     : null));
         return [.. found.OfType<string>()];
 
-        // The workstation may not know the host's SSH key, and the member may be stopped, so both ways are tried.
+        // The host's SSH key may be unknown and etcd may be stopped, so try both SSH and etcd's API.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
             HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
@@ -229,8 +234,8 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // etcd creates its data directory before it has a quorum. The log of such a member has one entry for each initial member, and nothing
-    // else has been applied. A database that cannot be read counts as one that was in use.
+    // etcd creates its data directory before it has a quorum. Until then, the Raft log has one entry for each initial member, and nothing
+    // else has been applied. An unreadable database is assumed to hold committed data.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

@@ -6,9 +6,12 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Asks with the healthcheck client's certificate, of the staging folder or else of a member's host.</summary>
-/// <param name="hosts">Null: the staging folder's certificate or none.</param>
-/// <param name="stagingPath">The staging folder, absolute. It is read at the first question: before a run it may hold nothing.</param>
+/// <summary>
+/// Calls etcd's API with the healthcheck client certificate, which comes from the staging folder or, failing that, from a member's host.
+/// </summary>
+/// <param name="hosts">The hosts to read the certificate from; null to use only the staging folder.</param>
+/// <param name="stagingPath">The absolute path of the staging folder. The folder is read at the first request, because it may be empty
+/// before the run.</param>
 internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, string stagingPath, TimeSpan commandTimeout)
     : IEtcdClusterClient, IAsyncDisposable
 {
@@ -62,9 +65,10 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
         => await probe.CallAsync(topology, member, call, await AccessAsync(topology, cancellationToken), cancellationToken);
 
-    /// <summary>When the first certificate ends of the CA and of those that the members show each other. What they show clients is in their
-    /// health.</summary>
-    /// <param name="patience">Those that were not shown when it ends are left out.</param>
+    /// <summary>
+    /// Returns the earliest expiry time of the CA and the members' peer certificates. The health check covers the server certificates.
+    /// </summary>
+    /// <param name="patience">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
     public async Task<DateTimeOffset?> FirstCertificateEndAsync(EtcdTopology topology, CancellationToken patience)
     {
         EtcdAccess access = await AccessAsync(topology, patience);
@@ -73,8 +77,8 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         return peers.Append(access.Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime())).Min();
     }
 
-    /// <summary>The members that were started with the flag <c>--force-new-cluster</c>. No host is logged in to for this.</summary>
-    /// <param name="patience">Members that have not answered when it is cancelled are left out.</param>
+    /// <summary>Returns the members that were started with <c>--force-new-cluster</c>. This check does not log in to any host.</summary>
+    /// <param name="patience">Limits the wait. Members that have not answered before cancellation are ignored.</param>
     public async Task<IReadOnlyList<EtcdMember>> ForcingNewClusterAsync(EtcdTopology topology, CancellationToken patience)
     {
         EtcdAccess access = await AccessAsync(topology, patience);

@@ -1,10 +1,10 @@
 namespace EtcdHa.Core.Engine;
 
 /// <summary>One error of a run.</summary>
-/// <param name="Member">The member whose host failed; null if the error is about no single member.</param>
+/// <param name="Member">The member whose host failed; null if the error does not concern a single member.</param>
 internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 {
-    /// <summary>The error's message, which then names the member.</summary>
+    /// <summary>The error message, prefixed with the member name unless the message already contains that name.</summary>
     public string Message => Member is null || Error.Message.Contains(Member.Name, StringComparison.OrdinalIgnoreCase)
         ? Error.Message : $"{Member.Name}: {Error.Message}";
 
@@ -13,7 +13,7 @@ internal sealed record Failure(Exception Error, EtcdMember? Member = null)
         : new(EtcdOperationError.Unexpected, Message, "");
 }
 
-/// <summary>Ends a step after some hosts were reported to <see cref="RunEvents.HostFailed"/>. The runner catches it.</summary>
+/// <summary>Ends a step after some hosts were reported to <see cref="RunEvents.HostFailed"/>. The runner catches this exception.</summary>
 internal sealed class HostsFailedException() : Exception("At least one host failed.");
 
 /// <summary>A procedure did not complete. The message has every error, what was changed, and the state of the cluster.</summary>

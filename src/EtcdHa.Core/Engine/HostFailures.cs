@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>The hosts that failed, each told to whoever watches.</summary>
+/// <summary>Collects host failures and forwards each failure to <see cref="RunEvents.HostFailed"/>.</summary>
 internal sealed class HostFailures
 {
     private readonly ConcurrentDictionary<string, Failure> _errors = new(StringComparer.Ordinal);
@@ -22,7 +22,7 @@ internal sealed class HostFailures
 
     public bool Has(EtcdMember member) => _errors.ContainsKey(member.Name);
 
-    /// <summary>Why they failed; empty when none did.</summary>
+    /// <summary>Returns the error messages of all failed hosts; empty if no host failed.</summary>
     public override string ToString()
         => string.Join("; ", _errors.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => f.Value.Message));
 

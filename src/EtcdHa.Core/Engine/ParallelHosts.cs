@@ -5,8 +5,8 @@ namespace EtcdHa.Core.Engine;
 /// <summary>Parallel work on hosts.</summary>
 internal static class ParallelHosts
 {
-    /// <summary>Does the same for every member's host; one that fails is told, and the others go on.</summary>
-    /// <param name="throttleLimit">How many hosts at a time, from 1.</param>
+    /// <summary>Runs the same work on every member's host. A failed host is reported, and the other hosts continue.</summary>
+    /// <param name="throttleLimit">The maximum number of hosts at a time; at least 1.</param>
     public static Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, int throttleLimit, RunEvents events, Func<EtcdMember, CancellationToken, Task> work,
         CancellationToken cancellationToken)

@@ -3,13 +3,13 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>What a plan is to be made for.</summary>
-/// <param name="Topology">The topology, as the staging folder resolved it.</param>
-/// <param name="Members">Those of its members that are looked at, in its order.</param>
-/// <param name="StagingPath">The staging folder, absolute; it need not exist.</param>
+/// <summary>The input for creating a plan.</summary>
+/// <param name="Topology">The topology, resolved against the staging folder.</param>
+/// <param name="Members">The members to inspect, in topology order.</param>
+/// <param name="StagingPath">The absolute path of the staging folder. The folder need not exist.</param>
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)
 {
-    /// <summary>Where the steps on the workstation take new keys from; null: they make them.</summary>
+    /// <summary>The pool of pre-generated keys for steps on the workstation; null to generate keys on demand.</summary>
     public KeyPool? Keys { get; init; }
 
     public MemberTarget Target(EtcdMember member, HostSession session)

@@ -9,17 +9,21 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>The phases that are needed, in order.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
-    /// <summary>Text that is shown between the summary and the phases, such as the differences of files.</summary>
+    /// <summary>Text that is shown between the summary and the phases, such as file diffs.</summary>
     public string? Details { get; init; }
 
-    /// <summary>Why some hosts are left out. The phases run without them, and the run then ends with these errors.</summary>
+    /// <summary>
+    /// The errors of hosts that are left out. The phases run without these hosts, and the run then ends with these errors.
+    /// </summary>
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
-    /// <summary>Takes the hosts' locks. Null locks every member's host that can be reached, which must be a majority.</summary>
+    /// <summary>Takes the hosts' locks. If null, the runner locks all reachable member hosts, which must be a majority.</summary>
     public PhaseStep? Lock { get; init; }
 
-    /// <summary>True for a plan that was made without inspecting the hosts, and that may turn out to change nothing. Such a run must
-    /// leave no trace, so the runner locks and records nothing in advance. A host's lock and journal start at its first change.</summary>
+    /// <summary>
+    /// Whether each host's lock and journal start only at its first change. Set this for a plan that was made without inspecting the hosts
+    /// and may change nothing. Such a run must leave no trace, so the runner locks and records nothing in advance.
+    /// </summary>
     public bool LocksOnDemand { get; init; }
 
     /// <summary>The <see cref="Lock"/> of a plan that changes no member's host.</summary>
@@ -31,22 +35,26 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
-/// <summary>An operation that changes a cluster. It observes and lists phases; <see cref="Runner"/> does everything else. An instance
-/// serves one run.</summary>
+/// <summary>
+/// An operation that changes a cluster. A procedure observes the cluster and lists phases; <see cref="Runner"/> does everything else. Each
+/// instance is used for one run.
+/// </summary>
 internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 {
     /// <summary>The topology for the result. A phase sets it once the cluster has changed to another topology.</summary>
     public EtcdTopology Topology { get; protected set; } = context.Topology;
 
-    /// <summary>False if the procedure also works with a staging folder that is missing or read-only.</summary>
+    /// <summary>Whether the procedure needs to write the staging folder. If false, the folder may be missing or read-only.</summary>
     public virtual bool WritesStagingFolder => true;
 
-    /// <summary>A last row for <see cref="EtcdOperation.Details"/>. The runner reads it at the end, also after a failure.</summary>
+    /// <summary>
+    /// Returns a final row for <see cref="EtcdOperation.Details"/>. The runner calls this method at the end, even after a failure.
+    /// </summary>
     public virtual object? FinalDetail(EtcdRunOutcome outcome) => null;
 
     protected ClusterContext Context => context;
 
-    /// <summary>The one quorum guard of the run.</summary>
+    /// <summary>The quorum guard that all phases of the run share.</summary>
     protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
 
     /// <summary>Observes the cluster and lists the phases. Changes nothing. The runner calls it twice: for the confirmation, and again
@@ -66,7 +74,7 @@ internal abstract class Procedure<TState>(ClusterContext context) : Procedure(co
     public sealed override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
         => Plan(await ObserveAsync(cancellationToken));
 
-    /// <summary>Changes nothing. Throws if the state allows no plan.</summary>
+    /// <summary>Observes the cluster without changing it. Throws if no plan is possible in the observed state.</summary>
     protected abstract Task<TState> ObserveAsync(CancellationToken cancellationToken);
 
     protected abstract ProcedurePlan Plan(TState state);

@@ -7,17 +7,17 @@ namespace EtcdHa.Core.Engine;
 /// <param name="Count">The number of phases in the plan.</param>
 internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
 {
-    /// <summary><c>[5/9] swap-data: Completed (4.2 s)</c></summary>
+    /// <summary>Returns a progress line such as <c>[5/9] swap-data: Completed (4.2 s)</c>.</summary>
     public override string ToString()
         => string.Create(CultureInfo.InvariantCulture, $"[{Number}/{Count}] {Phase} ({Phase.Duration.TotalSeconds:0.0} s)");
 }
 
-/// <summary>What an operator reads about a procedure. Lines end with LF.</summary>
+/// <summary>Formats the plan and the failure message of a procedure for the operator. Lines end with LF.</summary>
 internal static class ProcedureText
 {
     private const string Indent = "      ";
 
-    /// <summary>The plan for -WhatIf and the confirmation. Hosts with the same change share a line.</summary>
+    /// <summary>Formats the plan for -WhatIf and the confirmation. Hosts with the same change share a line.</summary>
     public static string Plan(ProcedurePlan plan, ClusterContext context) => string.Join('\n', (string[])
     [
         plan.Summary + ".",
@@ -29,7 +29,7 @@ internal static class ProcedureText
         "",
     ]);
 
-    /// <summary>Every error, then what was changed, the state of the cluster, and how to continue.</summary>
+    /// <summary>Formats a failure: every error, then what was changed, the state of the cluster, and how to continue.</summary>
     public static string Failure(EtcdOperation operation)
         => string.Join('\n', operation.Errors.Select(error => error.Message).Append(operation.Outcome switch
         {

@@ -2,26 +2,28 @@ using System.Runtime.ExceptionServices;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Where work on a whole cluster says what happens. Called from any thread, never with a secret.</summary>
+/// <summary>
+/// The callbacks through which a cluster operation reports progress and errors. They are called from any thread and never receive a secret.
+/// </summary>
 internal record RunEvents
 {
     public static RunEvents Silent { get; } = new();
     public Action<string> Verbose { get; init; } = _ => { };
     public Action<string> Warning { get; init; } = _ => { };
 
-    /// <summary>What is being done for a member; null: for all.</summary>
+    /// <summary>Reports the current activity for a member, or for all members if the member is null.</summary>
     public Action<EtcdMember?, string> Progress { get; init; } = (_, _) => { };
 
-    /// <summary>A member's host failed; the others go on.</summary>
+    /// <summary>Reports that a member's host failed. The other hosts continue.</summary>
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
-    /// <summary>A check of the whole cluster failed; the step goes on. Outside the runner, this throws.</summary>
+    /// <summary>Reports that a cluster-wide check failed. The step continues. Outside the runner, this callback throws.</summary>
     public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
-    /// <summary>Something failed that must not stop the procedure, and that running it again would not fix.</summary>
+    /// <summary>Reports a failure that must not stop the procedure, and that running the procedure again would not fix.</summary>
     public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;
 
-    /// <summary>A row for <see cref="EtcdOperation.Details"/>.</summary>
+    /// <summary>Adds a row to <see cref="EtcdOperation.Details"/>.</summary>
     public Action<object> Detail { get; init; } = _ => { };
 
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };

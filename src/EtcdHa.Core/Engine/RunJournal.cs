@@ -4,8 +4,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Locks the staging folder and all hosts of a run before anything is changed, and writes what is done into the staging folder's journal
-/// before it is done. The hosts write journals of their own. A run that was interrupted is told of, whichever journal knows of it.
+/// Locks the staging folder and all hosts of a run before the first change, and records each phase in the staging folder's journal before
+/// the phase runs. Each host has its own journal. An interrupted run that is found in any journal causes a warning.
 /// </summary>
 internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
     private RunIdentity Identity => hostRun.Identity;
 
     /// <summary>Locks the staging folder, then the hosts, and writes the start of the run.</summary>
-    /// <param name="isRequired">False continues without lock and journal if the staging folder is missing or cannot be written.</param>
+    /// <param name="isRequired">False to continue without lock and journal if the staging folder is missing or not writable.</param>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
     public async Task BeginAsync(string stagingPath, bool isRequired, PhaseStep lockHosts, CancellationToken cancellationToken)
     {
@@ -32,7 +32,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         if (_lock is { IsExclusive: false })
         {
             hostRun.Log.Warning(
-                $"The file system of {stagingPath} knows no locks: another run on this staging folder would not be noticed.");
+                $"The file system of {stagingPath} does not support file locks. Concurrent runs on this staging folder are not detected.");
         }
 
         try
@@ -70,7 +70,9 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         Dispose();
     }
 
-    /// <summary>Closes the journal and gives the folder's lock back; the hosts' locks go with their connections.</summary>
+    /// <summary>
+    /// Closes the journal and releases the staging folder's lock. The hosts' locks are released when their connections close.
+    /// </summary>
     public void Dispose()
     {
         _journal?.Dispose();

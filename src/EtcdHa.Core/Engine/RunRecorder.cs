@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Keeps the result of every step of a plan, and logs the start and the end of each.</summary>
+/// <summary>Stores the result of every step of a plan, and logs when each step starts and ends.</summary>
 internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider clock)
 {
     private readonly ConcurrentDictionary<int, (DateTimeOffset At, long Stamp)> _started = new();
@@ -11,16 +11,18 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     /// <summary>The plan's steps, in the order of their numbers.</summary>
     public IReadOnlyList<EtcdPlanStep> Steps { get; init; } = run.Plan.Steps;
 
-    /// <summary>Those that have not ended.</summary>
+    /// <summary>The steps that have not ended yet.</summary>
     public IEnumerable<EtcdPlanStep> Open => Steps.Where(s => !_results.ContainsKey(s.Number));
 
-    /// <summary>The results of all steps, in the plan's order. A step that has not ended counts as given up.</summary>
+    /// <summary>
+    /// The results of all steps, in plan order. A step that has not ended counts as failed if it was started, otherwise as skipped.
+    /// </summary>
     public IReadOnlyList<EtcdPlanStepResult> ResultsWithSkipped =>
     [
         .. Steps.Select(step => _results.GetValueOrDefault(step.Number) ?? GivenUp(step, "the run ended before this step", null)),
     ];
 
-    /// <summary>Those that have not ended on a member's host.</summary>
+    /// <summary>Returns the steps on a member's host that have not ended yet.</summary>
     public IEnumerable<EtcdPlanStep> OpenAt(EtcdMember member) => Open.Where(s => s.HostName is not null && s.Member?.Name == member.Name);
 
     public void Start(EtcdPlanStep step)
@@ -33,7 +35,7 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
 
     public void AlreadyDone(EtcdPlanStep step) => End(ResultOf(step, EtcdPlanStepOutcome.AlreadyDone, step.After.Sha256));
 
-    /// <summary>Ends steps that did not complete: those that were started have failed, and the others are skipped.</summary>
+    /// <summary>Ends steps that did not complete. Started steps are marked as failed, and the others as skipped.</summary>
     public void GiveUp(IEnumerable<EtcdPlanStep> steps, string reason, Exception? error = null)
         => steps.ToList().ForEach(step => End(GivenUp(step, reason, error)));
 

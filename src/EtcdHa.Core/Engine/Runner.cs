@@ -3,11 +3,13 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Runs a procedure: plan, check all preconditions, confirm, lock, plan and check again, then apply and verify one phase after
-/// another. The first phase that fails ends the run. There is no resume code: a second run observes what the first one left.</summary>
+/// <summary>
+/// Runs a procedure: plan, check all preconditions, confirm, lock, plan and check again, then apply and verify one phase after another. The
+/// first phase that fails ends the run. Resuming needs no special code: a second run plans from the state that the first run left.
+/// </summary>
 internal sealed class Runner
 {
-    // After a failure, the error must not wait long for members that do not answer.
+    // Limits the status query after a failure, so that unresponsive members do not delay the error message for long.
     private static readonly TimeSpan StateTimeout = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentQueue<Failure> _failures = [];
@@ -21,7 +23,7 @@ internal sealed class Runner
     private Phase? _current;
     private bool _hasChanged;
 
-    // How many of the failures end the run.
+    // The number of failures that stop the run.
     private int _stopping;
 
     private Runner(ClusterContext context)
@@ -34,7 +36,7 @@ internal sealed class Runner
             Incomplete = error => Add(new(error), stops: false),
             Detail = context.Events.Detail + _details.Enqueue,
 
-            // Both observations find the same things to warn about.
+            // The cluster is observed twice, so suppress duplicate warnings.
             Warning = text =>
             {
                 if (_warnings.TryAdd(text, true))
@@ -46,7 +48,7 @@ internal sealed class Runner
     }
 
     /// <param name="create">Creates the procedure, with a context whose events go to the runner.</param>
-    /// <param name="confirm">Gets the text of the plan, unless there is nothing to change. False ends the run.</param>
+    /// <param name="confirm">Receives the text of the plan, unless there is nothing to change. Returns false to end the run.</param>
     /// <returns>Null if the plan was not confirmed, as with -WhatIf.</returns>
     /// <exception cref="ProcedureFailedException">The run was refused, a phase failed, or a host was left out.</exception>
     public static async Task<EtcdOperation?> RunAsync(
@@ -200,7 +202,7 @@ internal sealed class Runner
         }
     }
 
-    // Returns false if the step had a failure that ends the run. Only Ctrl+C passes through.
+    // Returns false if the step had a failure that ends the run. Exceptions propagate only after Ctrl+C.
     private async Task<bool> TryAsync(PhaseStep? step, CancellationToken cancellationToken)
     {
         int before = _stopping;
@@ -210,7 +212,7 @@ internal sealed class Runner
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
-            // Each host has been reported.
+            // Each failed host has already been reported.
             Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -8,7 +8,7 @@ internal static class TopologyRecorder
 {
     /// <summary>Applies one change to each copy that exists. Everything else in the copies stays as it is.</summary>
     /// <param name="topology">The topology that the command works with.</param>
-    /// <param name="stagingPath">The staging folder, absolute.</param>
+    /// <param name="stagingPath">The absolute path of the staging folder.</param>
     /// <param name="change">Sets the fields to record. It is called once for each copy.</param>
     /// <param name="warn">Receives a warning if the operator's file cannot be updated. The cluster has changed by then, so the command
     /// continues.</param>
@@ -31,7 +31,9 @@ internal static class TopologyRecorder
     public static EtcdTopology RecordClusterId(EtcdTopology topology, string stagingPath, string clusterId, Action<string> warn)
         => Record(topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId }, warn);
 
-    /// <summary>Records the cluster ID if a health check shows that the staging folder's first build has a quorum.</summary>
+    /// <summary>
+    /// Records the cluster ID if a health check shows that the cluster bootstrapped from this staging folder has a quorum.
+    /// </summary>
     /// <inheritdoc cref="Record"/>
     public static EtcdTopology RecordFirstBuild(
         EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn)

@@ -5,8 +5,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>What a host shows of the topology's decisions. Another operator may have changed them since a topology was written.</summary>
-/// <param name="HasCaKey">True if the host has the CA's private key.</param>
+/// <summary>
+/// The topology settings as they are applied on a host. Another operator may have changed them since the topology was written.
+/// </summary>
+/// <param name="HasCaKey">Whether the host has the CA's private key.</param>
 /// <param name="Schedule">The schedule of the host's backup timer; null if it has none.</param>
 internal sealed record AppliedDecisions(bool HasCaKey, EtcdBackupScheduleSettings? Schedule)
 {

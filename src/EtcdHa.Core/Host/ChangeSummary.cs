@@ -1,9 +1,12 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>One word for what several steps did together.</summary>
+/// <summary>Summarizes the results of several steps as one status.</summary>
 internal static class ChangeSummary
 {
-    /// <summary>Created when something is new and nothing was replaced; Restarted when only a unit was; else Updated.</summary>
+    /// <summary>
+    /// Returns Updated if any step replaced something, else Created if any step created something, else the first other change, such as
+    /// Restarted.
+    /// </summary>
     public static EtcdChange Of(IEnumerable<EtcdStepResult> steps)
     {
         EtcdChange[] done = [.. steps.Select(s => s.Change).Where(c => c != EtcdChange.Unchanged).Distinct()];

@@ -6,7 +6,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>A cluster's hosts: one connection each, opened when first needed; one that failed is opened anew by who asks next.</summary>
+/// <summary>
+/// The SSH sessions to a cluster's hosts, one per host. A session is opened on first use. After a failed attempt, the next caller tries
+/// again.
+/// </summary>
 internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, ResolvedSshTarget> resolve) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<HostKey, Lazy<Task<HostSession>>> _sessions = new();
@@ -22,7 +25,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
 
     public string NameOf(EtcdMember member) => resolve(member).ToString();
 
-    /// <summary>From now on the hosts may be changed, for this run; the first change of a host takes its lock.</summary>
+    /// <summary>Starts a run, which allows changes to the hosts. The first change to a host acquires that host's lock.</summary>
     public void Begin(HostRun run)
     {
         _run = run;
@@ -32,10 +35,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>The hosts' journals will say that the run, whoever began it, did not come to its end.</summary>
+    /// <summary>Marks the current run as failed, whichever caller started it. The hosts' journals record the failure.</summary>
     public void Fail() => _run?.HasFailed = true;
 
-    /// <exception cref="EtcdSshException">The host cannot be reached, its key is refused, or it refuses the login.</exception>
+    /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ThrowIfUnusable(member);
@@ -68,7 +71,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Throws the error of a host that belongs to another cluster, or the error that <see cref="InspectAsync"/> met.</summary>
+    /// <summary>Throws if the host belongs to another cluster, or if <see cref="InspectAsync"/> failed for the host.</summary>
     public void ThrowIfUnusable(EtcdMember member)
     {
         if (_unreported.TryRemove(KeyOf(member), out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
@@ -92,16 +95,16 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
             }
             catch (EtcdSshException)
             {
-                // The other hosts have the change.
+                // Skip this host. The other hosts still get the change.
             }
         }));
 
-    /// <summary>Another use of a host's login: a port that only the host reaches is reached through it.</summary>
-    /// <exception cref="EtcdSshException">As <see cref="OpenAsync"/>.</exception>
+    /// <summary>Returns a transport that shares the host's SSH login, to tunnel to ports that only the host can reach.</summary>
+    /// <exception cref="EtcdSshException">The same errors as <see cref="OpenAsync"/>.</exception>
     public Task<ISshTransport> ConnectAsync(EtcdMember member, CancellationToken cancellationToken)
         => connector.ConnectAsync(resolve(member), cancellationToken);
 
-    /// <summary>Asks a host that may be out of reach; null when it does not answer in time.</summary>
+    /// <summary>Queries a host that may be unreachable. Returns null if the query fails or times out.</summary>
     public async Task<T?> TryQueryAsync<T>(EtcdMember member, HostQuery<T> query, TimeSpan time, CancellationToken cancellationToken)
         where T : class
     {
@@ -117,7 +120,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Gives a host's lock back before its connection is closed; does nothing when there is no connection.</summary>
+    /// <summary>Releases a host's lock without closing its connection. Does nothing if the host is not connected.</summary>
     public async Task ReleaseLockAsync(EtcdMember member)
     {
         if (_sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? open) && open.Value.IsCompletedSuccessfully)
@@ -126,7 +129,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Closes a connection that broke; the next <see cref="OpenAsync"/> opens another.</summary>
+    /// <summary>Closes a broken connection. The next <see cref="OpenAsync"/> reconnects.</summary>
     public async Task CloseAsync(EtcdMember member)
     {
         if (_sessions.TryRemove(KeyOf(member), out Lazy<Task<HostSession>>? opening))
@@ -135,8 +138,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Makes one connection serve a member under its old and its new name, address or SSH target. The host is reached in the new
-    /// way, because the old one may no longer work.</summary>
+    /// <summary>
+    /// Uses one connection for a member under both its old and its new name, address or SSH target. The connection uses the new values,
+    /// because the old ones may no longer work.
+    /// </summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {
         if (before != after && !_redirects.ContainsKey(HostKey.Of(before)))
@@ -147,7 +152,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Ends logins that are still under way and closes every connection.</summary>
+    /// <summary>Cancels pending logins and closes every connection.</summary>
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();

@@ -2,13 +2,16 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// A cluster's lock is the locks of all its hosts, all or none: workstations share no other place. The first host's decides between two
-/// runs that start at once, so all take it first, in the topology's order; nobody waits, so none waits for another for ever.
+/// Locks a cluster by locking all of its hosts or none, because the hosts are the only place that workstations share. Every run locks the
+/// first host in topology order before the others, so that lock decides between two simultaneous runs. A run never waits for a lock, so
+/// there is no deadlock.
 /// </summary>
 internal static class ClusterLock
 {
-    /// <summary>Takes the locks, until the connections are closed; when one cannot be had, the others are given back at once.</summary>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run works on a host; it names it.</exception>
+    /// <summary>
+    /// Acquires the locks, which are held until the connections close. If one lock fails, the others are released immediately.
+    /// </summary>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run has locked a host. The error identifies that run.</exception>
     public static async Task AcquireAsync(ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         try
@@ -30,9 +33,9 @@ internal static class ClusterLock
         }
     }
 
-    /// <summary>Takes the locks of those hosts that can be reached.</summary>
-    /// <returns>How many were taken.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run works on a host; it names it.</exception>
+    /// <summary>Acquires the locks of the reachable hosts.</summary>
+    /// <returns>The number of locks acquired.</returns>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run has locked a host. The error identifies that run.</exception>
     public static async Task<int> AcquireReachableAsync(
         ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -53,7 +56,7 @@ internal static class ClusterLock
         return there.Length;
     }
 
-    /// <summary>Gives the locks back, where the hosts still answer.</summary>
+    /// <summary>Releases the locks of the hosts that are still reachable.</summary>
     public static Task ReleaseAsync(ClusterHosts hosts, IEnumerable<EtcdMember> members)
         => Task.WhenAll(members.Select(hosts.ReleaseLockAsync));
 }

@@ -6,16 +6,16 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// What a member's etcd said last, when it does not start or ended: the end of its container's log, where the kubelet keeps it. Lines are
-/// read in every form they have had: the container runtime's around them (CRI, docker's JSON) and etcd's own (JSON from 3.5 and, when asked
-/// for, 3.4; before that capnslog's text).
+/// Reads the end of etcd's container log from the kubelet's log directory, to explain why etcd exited or does not start. It parses the
+/// container runtime's formats (CRI and Docker JSON) and etcd's formats (JSON, the default from 3.5 and optional in 3.4, and the older
+/// capnslog text).
 /// </summary>
 internal static partial class EtcdLog
 {
     private const int MaximumLines = 2;
 
-    // Of the last minutes only: an old end explains nothing. The run before the newest one, too, as one that was just started has not said
-    // much yet.
+    // Only logs from the last 10 minutes are read, because an old exit explains nothing. The previous container's log is included, because
+    // a container that has just started has logged little.
     private const string Script = """
         date '+log-time|%s'
         find -L /var/log/pods -path '*/etcd/*.log' -mmin -10 2>/dev/null | xargs -r ls -1tr 2>/dev/null | tail -n 2 |
@@ -51,15 +51,15 @@ internal static partial class EtcdLog
         }
     }
 
-    /// <summary>The lines that the container runtime stamped at or after a time.</summary>
+    /// <summary>Returns the lines whose container runtime timestamp is at or after a time.</summary>
     public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line
         => DateTimeOffset.TryParse(
             Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
             out DateTimeOffset written) && written >= time);
 
-    /// <summary>Finds what tells why it ended. Pure.</summary>
+    /// <summary>Returns the log messages that explain why etcd exited. Has no side effects.</summary>
     /// <param name="lines">The log's lines, oldest first.</param>
-    /// <param name="isRunning">Whether it runs: then a line that is no error says nothing about an end.</param>
+    /// <param name="isRunning">Whether etcd is running. If it is, only error messages are returned.</param>
     /// <returns>At most two lines, joined by <c>"; "</c>; empty when there are none.</returns>
     public static string LastWords(IEnumerable<string> lines, bool isRunning)
     {
@@ -90,7 +90,7 @@ internal static partial class EtcdLog
             : (Level.Other, line.Trim());
     }
 
-    // The texts of a JSON object; null when the line is none, or was cut.
+    // Returns the string properties of a JSON object; null if the line is not a JSON object or is truncated.
     private static Dictionary<string, string>? Json(string line)
     {
         if (!line.StartsWith('{'))
@@ -110,11 +110,11 @@ internal static partial class EtcdLog
         }
     }
 
-    // 2026-11-26T15:14:42.123456789Z stderr F text (Kubernetes' CRI logging format; P: a part of a line).
+    // 2026-11-26T15:14:42.123456789Z stderr F text (Kubernetes' CRI logging format; P marks a partial line).
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) [FP] ")]
     private static partial Regex Cri();
 
-    // What Go's flag package says before the usage text.
+    // The errors that Go's flag package prints before the usage text.
     [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
     private static partial Regex FlagError();
 

@@ -5,11 +5,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>An etcd that runs as root, or as whoever owns the member's data: what another user calls etcd is none of ours.</summary>
-/// <param name="StartedAt">When it started, in clock ticks since the host's own start: with the ID it names one process for ever.</param>
-/// <param name="Container">The container it runs in, as its runtime names it; empty where that cannot be told.</param>
-/// <param name="HoldsData">True when it has the wanted data directory's database open, under whatever path its container sees it.</param>
-/// <param name="Ports">The TCP ports it listens on.</param>
+/// <summary>
+/// An etcd process that runs as root or as the owner of the member's data. Other users' processes named etcd are ignored.
+/// </summary>
+/// <param name="StartedAt">The start time in clock ticks since boot. Together with the process ID it identifies the process
+/// uniquely.</param>
+/// <param name="Container">The container runtime's ID of the process's container; empty if unknown.</param>
+/// <param name="HoldsData">Whether the process has the database in the topology's data directory open, under any container path.</param>
+/// <param name="Ports">The TCP ports that the process listens on.</param>
 internal sealed record EtcdProcess(
     int Id, long StartedAt, string Container, bool HoldsData, IReadOnlyList<int> Ports, IReadOnlyList<string> Arguments,
     EtcdCommandLine Settings)
@@ -17,8 +20,10 @@ internal sealed record EtcdProcess(
     private const char ArgumentSeparator = '\x1f';
     private const char PartSeparator = '\x1e';
 
-    /// <summary><c>config_of FILE</c> prints the settings of a configuration file that may leave the host. <c>same_file A B</c> uses
-    /// <c>-ef</c>, which POSIX has only since 2024 but dash, bash and BusyBox have always had.</summary>
+    /// <summary>
+    /// Shell functions for files. <c>config_of FILE</c> prints those settings of an etcd configuration file that are safe to send from the
+    /// host. <c>same_file A B</c> uses <c>-ef</c>, which POSIX added only in 2024 but dash, bash and BusyBox have always supported.
+    /// </summary>
     public const string FileFunctions = """
         # shellcheck disable=SC3013
         same_file() { [ "$1" -ef "$2" ]; }
@@ -33,15 +38,17 @@ internal sealed record EtcdProcess(
 
         """;
 
-    // Without pgrep and ss, which a minimal host may lack, and with few programs: starting them takes most of the time. A process that ends
-    // meanwhile is passed over. Of configuration files only the settings that say whose an etcd is, and its quota, leave the host.
+    // The script avoids pgrep and ss, which a minimal host may lack, and starts few programs, because starting them takes most of the time.
+    // A process that exits during the scan is skipped. From configuration files, only the identity settings and the quota leave the host.
     private static string Function
         => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
 
-    /// <summary>True when it has a database open that is not in the topology's data directory.</summary>
+    /// <summary>Whether the process has a database open that is not in the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }
 
-    /// <summary>Is answered when the host sees some etcd, within two seconds in any case. It proves nothing.</summary>
+    /// <summary>
+    /// A query that returns as soon as any etcd process exists on the host, or after two seconds. It only waits and verifies nothing.
+    /// </summary>
     public static HostQuery Appearance { get; } = new(PosixShell.Uptime + """
         uptime
         deadline=$((up + 2))
@@ -59,19 +66,22 @@ internal sealed record EtcdProcess(
     public static IReadOnlyList<EtcdProcess> Read(RemoteAnswer answer)
         => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];
 
-    /// <summary>True for the etcd that has a member's data or its ports, whatever it is called: a changed manifest would end it.</summary>
+    /// <summary>
+    /// Checks whether the process uses a member's data or ports, regardless of its member name. A manifest change would stop such a
+    /// process.
+    /// </summary>
     public bool IsOf(EtcdTopology topology, EtcdMember member)
         => HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory)
             || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
 
-    /// <summary>True for the same process, not only the same number.</summary>
+    /// <summary>Checks whether both are the same process, and do not merely share a reused process ID.</summary>
     public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);
 
-    /// <summary><c>infra0 (process 4711, container 0123456789ab, data in /var/lib/etcd)</c>.</summary>
+    /// <summary>Returns a description such as <c>infra0 (process 4711, container 0123456789ab, data in /var/lib/etcd)</c>.</summary>
     public override string ToString()
     {
         string container = Container.Length < 12 ? "" : ", container " + Container[..12];
-        return $"{Settings["name"] ?? "default"} (process {Id}{container}, data in {Settings["data-dir"] ?? "its own directory"})";
+        return $"{Settings["name"] ?? "default"} (process {Id}{container}, data in {Settings["data-dir"] ?? "the default directory"})";
     }
 
     private static EtcdProcess? ReadFields(string[] fields)

@@ -6,16 +6,16 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>The API server of a control plane's host.</summary>
-/// <param name="Manifest">What its static pod says of etcd; null: there is none, or it names no etcd.</param>
+/// <summary>The state of the API server on a control plane host.</summary>
+/// <param name="Manifest">The etcd settings in the API server's manifest; null if there is no manifest or it has no etcd settings.</param>
 /// <param name="Text">The manifest's text.</param>
-/// <param name="Processes">Those that run in the host's network, with the endpoints they were started with. Others are tenants', in
-/// pods.</param>
-/// <param name="IsKubeletRunning">True when the kubelet's unit runs: only then a manifest has an effect.</param>
+/// <param name="Processes">The API server processes in the host's network namespace, with their etcd endpoints. Processes in other
+/// namespaces belong to tenant pods.</param>
+/// <param name="IsKubeletRunning">Whether the kubelet service is running. A manifest has no effect otherwise.</param>
 internal sealed record HostApiServer(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
-    // Of the command line only what names etcd leaves the host.
+    // From each process's command line, only the --etcd-servers flag leaves the host.
     private const string Script = """
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
@@ -32,7 +32,7 @@ internal sealed record HostApiServer(
         done
         """;
 
-    /// <summary>Where kubeadm has its manifest.</summary>
+    /// <summary>The path of kubeadm's API server manifest.</summary>
     public static string Path { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "kube-apiserver.yaml");
 
     public static HostQuery<HostApiServer> Query { get; } = new(Script, Read)
@@ -57,6 +57,7 @@ internal sealed record HostApiServer(
     }
 }
 
-/// <param name="StartedAt">When it started, in clock ticks since the host's own start: with the ID it names one process for ever.</param>
-/// <param name="Servers">Its etcd endpoints.</param>
+/// <param name="StartedAt">The start time in clock ticks since boot. Together with the process ID it identifies the process
+/// uniquely.</param>
+/// <param name="Servers">The etcd endpoints that the process was started with.</param>
 internal sealed record ApiServerProcess(int Id, long StartedAt, IReadOnlyList<string> Servers);

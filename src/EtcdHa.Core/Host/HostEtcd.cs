@@ -7,12 +7,12 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>What a host tells of the etcd on it, beside what that says itself.</summary>
-/// <param name="All">Every etcd that is not some other user's.</param>
-/// <param name="Own">Those in the member's place.</param>
-/// <param name="IsKubeletRunning">True when the kubelet's unit runs: only then a manifest has an effect.</param>
-/// <param name="Manifest">The member's manifest; null: none. Where one is, an etcd may run in a moment.</param>
-/// <param name="Data">Whose data lies in the topology's data directory.</param>
+/// <summary>The state of etcd as seen from its host, rather than through etcd's API.</summary>
+/// <param name="All">All etcd processes, except those of unrelated users.</param>
+/// <param name="Own">The etcd processes that use the member's data or ports.</param>
+/// <param name="IsKubeletRunning">Whether the kubelet service is running. A manifest has no effect otherwise.</param>
+/// <param name="Manifest">The member's manifest; null if there is none. If a manifest exists, etcd may start at any moment.</param>
+/// <param name="Data">The owner of the data in the topology's data directory.</param>
 internal sealed record HostEtcd(
     IReadOnlyList<EtcdProcess> All, IReadOnlyList<EtcdProcess> Own, bool IsKubeletRunning, string? Manifest, DataOwnership Data)
 {
@@ -23,24 +23,24 @@ internal sealed record HostEtcd(
         fi
         """;
 
-    /// <summary>The member's manifest; null: there is none.</summary>
+    /// <summary>The query for the member's manifest. The result is null if there is no manifest.</summary>
     public static HostQuery<string?> ManifestQuery { get; } = new(ManifestScript, answer => Text(answer, "manifest"));
 
-    /// <summary>The manifest of a member that Stop-EtcdMember stopped; null: it did not.</summary>
+    /// <summary>The query for the manifest that Stop-EtcdMember moved aside. The result is null if the member is not stopped.</summary>
     public static HostQuery<string?> StoppedQuery { get; } = new(ManifestScript, answer => Text(answer, "stopped"));
 
-    /// <summary>The manifest that waits for Start-EtcdMember; null: the member was not stopped.</summary>
+    /// <summary>The manifest that Stop-EtcdMember moved aside for Start-EtcdMember; null if the member is not stopped.</summary>
     public string? Stopped { get; init; }
 
-    /// <summary>The IDs in that data; null where there is none, or they cannot be read.</summary>
+    /// <summary>The member ID and cluster ID in the data directory; null if there is no data or the IDs cannot be read.</summary>
     public WalMetadata? DataIds { get; init; }
 
     public bool MayRun => Own.Count > 0 || Manifest is not null;
 
-    /// <summary>Without a process, a manifest and data there is no member, and none can come back.</summary>
+    /// <summary>Whether the host has no etcd process, no manifest and no data, so that no member can start there.</summary>
     public bool IsNone => !MayRun && Data.Owner == EtcdDataOwner.None;
 
-    /// <summary>What the volumes of the manifest contain.</summary>
+    /// <summary>The contents of the manifest's volumes.</summary>
     public ManifestVolumes Volumes { get; init; } = ManifestVolumes.None;
 
     /// <summary>The file system for the member's data that is not mounted; null when none is missing.</summary>
@@ -49,16 +49,18 @@ internal sealed record HostEtcd(
     /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
     public string? Kubeconfig { get; init; }
 
-    /// <summary>What the member runs with, or did when it last ran; null when it has never run here. Paths are host paths.</summary>
+    /// <summary>The settings of the running etcd, or else of the manifest; null if the host has neither. Paths are host paths.</summary>
     public EtcdCommandLine? Settings => Own is not [{ } etcd, ..] ? NextStart
         : Pod is { } pod ? etcd.Settings.OnHost(pod.Volumes)
         : etcd.Settings;
 
-    /// <summary>What the manifest starts etcd with; null when there is no valid manifest. Paths are host paths.</summary>
+    /// <summary>The settings that the manifest starts etcd with; null if there is no valid manifest. Paths are host paths.</summary>
     public EtcdCommandLine? NextStart => Pod is { } pod ? pod.Settings(Volumes.ConfigLines[pod.ConfigFile ?? ""]) : null;
 
-    /// <summary>True when the next start has <c>--force-new-cluster</c>. If the manifest hides etcd's settings, for example in a script,
-    /// the running etcd is the best evidence.</summary>
+    /// <summary>
+    /// Whether the next start uses <c>--force-new-cluster</c>. If the manifest hides etcd's settings, for example in a script, the running
+    /// etcd's flags are used instead.
+    /// </summary>
     public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
         && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));
 

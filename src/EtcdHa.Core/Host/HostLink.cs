@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>The connection to one host, and the one that takes its place after it dropped.</summary>
+/// <summary>The SSH connection to one host, which is replaced by a new connection after it drops.</summary>
 internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target) : IAsyncDisposable
 {
     private readonly RemoteSudo _sudo = new(target.SudoMode, target.SudoPassword);
@@ -14,10 +14,12 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
 
     public RemoteShell Shell => _shell ?? throw new InvalidOperationException("The link has not been connected.");
 
-    /// <summary>Connects, and ends what an old connection left running. Of several who ask at once the first does it.</summary>
-    /// <param name="broken">The shell whose connection dropped; null: there was none yet.</param>
-    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: nothing was connected to.</exception>
-    /// <exception cref="EtcdSshException">As the connector throws it, or the new connection dropped as well.</exception>
+    /// <summary>
+    /// Connects, and stops any scripts that the previous connection left running. Concurrent callers share one new connection.
+    /// </summary>
+    /// <param name="broken">The shell whose connection dropped; null for the first connection.</param>
+    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
+    /// <exception cref="EtcdSshException">The connection failed, or the new connection also dropped.</exception>
     public async Task<RemoteShell> ConnectAsync(RemoteShell? broken, CancellationToken cancellationToken)
     {
         _sudo.Check(target.ToString());

@@ -4,38 +4,39 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>A question to a host, which changes nothing. Any number are asked in one round trip, what several need only once.</summary>
-/// <param name="Script">Prints lines for a <see cref="RemoteAnswer"/>; relies on <see cref="StatScript.Identity"/> only.</param>
+/// <summary>A read-only query to a host. Any number of queries run in one round trip, and a shared dependency runs only once.</summary>
+/// <param name="Script">A script that prints lines for a <see cref="RemoteAnswer"/>. It may depend only on
+/// <see cref="StatScript.Identity"/>.</param>
 internal record HostQuery(string Script)
 {
-    /// <summary>The line before what each script prints.</summary>
+    /// <summary>The separator line that precedes the output of each script.</summary>
     public const string Part = "part|";
 
-    /// <summary>Paths and units to look at: <see cref="HostAnswer.State"/>.</summary>
+    /// <summary>The paths and units to inspect. The results are in <see cref="HostAnswer.State"/>.</summary>
     public IReadOnlyList<HostStep> Steps { get; init; } = [];
 
-    /// <summary>What must be asked, too, for the answer to be read.</summary>
+    /// <summary>The other queries whose results are needed to parse this query's result.</summary>
     public IReadOnlyList<HostQuery> Needs { get; init; } = [];
 
     public IEnumerable<HostQuery> WithNeeds => Needs.SelectMany(need => need.WithNeeds).Append(this);
 
-    /// <summary>One script of several, each in its subshell.</summary>
-    /// <param name="mayFail">True: one that fails leaves lines out, and takes no other with it.</param>
+    /// <summary>Joins several scripts into one, each in its own subshell.</summary>
+    /// <param name="mayFail">Whether the other scripts continue if one fails. The failed script's output is then incomplete.</param>
     public static string Join(IEnumerable<string> scripts, bool mayFail)
         => string.Concat(scripts.Where(s => s.Length > 0).Distinct()
             .Select(s => $"echo '{Part}'\n(\n{s.TrimEnd('\n')}\n){(mayFail ? " || :" : "")}\n"));
 }
 
-/// <summary>A question whose answer has a type.</summary>
+/// <summary>A query with a typed result.</summary>
 internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : HostQuery(Script);
 
-/// <summary>What a host told in one look at it.</summary>
+/// <summary>A host's response to one round trip of queries.</summary>
 internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(State.Host, Text)
 {
-    /// <summary>What each script printed, by its text.</summary>
+    /// <summary>The output of each script, keyed by the script's text.</summary>
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>This answer with the paths and units of an earlier one, and with what some scripts printed then.</summary>
+    /// <summary>Merges an earlier response into this one: its paths, its units, and its output for the given scripts.</summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {
         State = State with

@@ -3,20 +3,21 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>The runs a host's journal tells of, and its lock.</summary>
+/// <summary>Reads the runs in a host's journal, and breaks the host's lock.</summary>
 internal static class HostRuns
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Every run in the host's journal and the holder of its lock, newest first. It changes nothing.</summary>
+    /// <summary>Returns every run in the host's journal and the run that holds the lock, newest first. Changes nothing.</summary>
     public static async Task<IReadOnlyList<EtcdRunJournal>> ReadAsync(HostSession session, CancellationToken cancellationToken)
     {
         RemoteOutput answer = await session.RunAsync("read the journal", HostLockScript.Tell, Timeout, cancellationToken, repeatable: true);
         return RunJournalReader.ReadAll(answer.ThrowIfFailed().Answer);
     }
 
-    /// <returns>Whose it was; null when it was nobody's.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: a step of that run goes on, or another run has the lock by now.</exception>
+    /// <returns>The run that held the lock; null if the host was not locked.</returns>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: a step of that run is still running, or another run has since acquired the
+    /// lock.</exception>
     public static async Task<EtcdRunJournal?> BreakLockAsync(HostSession session, CancellationToken cancellationToken)
     {
         RemoteOutput answer = await session.RunAsync("break the lock", HostLockScript.Break, Timeout, cancellationToken);

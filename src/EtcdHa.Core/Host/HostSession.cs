@@ -9,7 +9,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>One member's host: asks it and changes it behind its lock, anew when a connection drops (<see cref="DropPolicy"/>).</summary>
+/// <summary>
+/// A session with one member's host. It queries the host, changes it under the host's lock, and retries after a dropped connection
+/// (<see cref="DropPolicy"/>).
+/// </summary>
 internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropPolicy policy, OperationLog log) : IAsyncDisposable
 {
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(60);
@@ -23,15 +26,15 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// <summary>The SSH target, <c>user@host[:port]</c>.</summary>
     public string HostName { get; } = target.ToString();
 
-    /// <summary>Time since the connection was asked for.</summary>
+    /// <summary>The time since the connection was requested.</summary>
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_startedAt);
 
     private HostLock Lock => _lock
-        ?? throw new InvalidOperationException($"{HostName}: a connection that only looks was to change the host.");
+        ?? throw new InvalidOperationException($"{HostName}: a read-only session tried to change the host.");
 
-    /// <param name="run">Who changes the host; null: nobody, the connection only looks.</param>
-    /// <exception cref="EtcdSshException">The host cannot be reached, its key is refused, or it refuses the login.</exception>
-    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: told before connecting.</exception>
+    /// <param name="run">The run that changes the host; null for a read-only session.</param>
+    /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
+    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
     public static async Task<HostSession> OpenAsync(
         ISshConnector connector, ResolvedSshTarget target, HostRun? run, CancellationToken cancellationToken,
         OperationLog? log = null, DropPolicy? policy = null)
@@ -48,7 +51,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         return session;
     }
 
-    /// <summary>From now on the connection may change the host, for this run. A run that began here already keeps its lock.</summary>
+    /// <summary>Allows the session to change the host for a run. Calling this again with the same run keeps the existing lock.</summary>
     public void Begin(HostRun run)
     {
         if (!ReferenceEquals(_run, run))
@@ -58,17 +61,18 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         }
     }
 
-    /// <summary>Looks at everything that some steps are about.</summary>
+    /// <summary>Inspects the paths and units that the steps refer to.</summary>
     public async Task<HostState> ObserveAsync(IReadOnlyList<HostStep> steps, CancellationToken cancellationToken)
         => (await QueryAsync([new HostQuery("") { Steps = steps }], cancellationToken)).State;
 
     public async Task<T> QueryAsync<T>(HostQuery<T> query, CancellationToken cancellationToken)
         => (await QueryAsync([query], cancellationToken)).Of(query);
 
-    /// <summary>Asks everything in one round trip.</summary>
-    /// <param name="mayFail">As <see cref="HostQuery.Join"/> has it.</param>
-    /// <param name="known">An answer that still holds: what it tells is not asked again, and where that is all, nothing is.</param>
-    /// <exception cref="EtcdSudoException">The look needs root and sudo did not give it.</exception>
+    /// <summary>Runs all queries in one round trip.</summary>
+    /// <param name="mayFail">See <see cref="HostQuery.Join"/>.</param>
+    /// <param name="known">An earlier response that is still valid. Its results are reused; if it covers all queries, the host is not
+    /// contacted.</param>
+    /// <exception cref="EtcdSudoException">The queries need root, and sudo refused.</exception>
     /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
     public async Task<HostAnswer> QueryAsync(
         IEnumerable<HostQuery> queries, CancellationToken cancellationToken, bool mayFail = false, HostAnswer? known = null)
@@ -92,11 +96,11 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     }
 
     /// <summary>
-    /// Applies the changes of directories and files: nothing when none differs. Units are not touched here. On any failure nothing lies
-    /// half-written at a final path and the staging directory is gone; after a dropped connection as soon as the host is reached again,
-    /// which is tried a few times.
+    /// Applies the directory and file changes, if there are any. Units are not changed. A failure never leaves a partial file at its final
+    /// path, and the temporary directory is removed. After a dropped connection, that cleanup happens once one of a few reconnection
+    /// attempts succeeds.
     /// </summary>
-    /// <param name="cancellationToken">Stops the transfer; once everything is there, not the renames.</param>
+    /// <param name="cancellationToken">Cancels the transfer. It does not interrupt the renames that follow a complete transfer.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostReadOnly</c>, <c>HostFileSystemsDiffer</c>.</exception>
     public async Task PlaceAsync(IReadOnlyList<StepChange> changes, HostState state, CancellationToken cancellationToken)
     {
@@ -118,28 +122,31 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         placed.ThrowIfNotWritten();
     }
 
-    /// <summary>Takes the host's lock, which the first change would take. It is given back with the session.</summary>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run works on the host.</exception>
+    /// <summary>Acquires the host's lock now instead of at the first change. The lock is released when the session is disposed.</summary>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run has locked the host.</exception>
     public Task AcquireLockAsync(CancellationToken cancellationToken)
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Gives the lock back, if it is held and the host answers.</summary>
+    /// <summary>Releases the lock, if it is held and the host is reachable.</summary>
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
-    /// <summary>Tells of an interrupted run that the last look found and that left nothing to do, and cleans up after it.</summary>
+    /// <summary>
+    /// Reports and cleans up an interrupted run that the last query found, for the case that this run has nothing to change.
+    /// </summary>
     public Task EndEarlierRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 } ? _lock.EndEarlierRunAsync(_openRun, cancellationToken) : Task.CompletedTask;
 
-    /// <summary>Runs a script as root that changes the host, behind its lock; the caller looks at its exit status.</summary>
-    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedMeanwhile, HostStepRuns: it did not run.</exception>
+    /// <summary>Runs a script that changes the host, as root and under the host's lock. The caller must check the exit code.</summary>
+    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedMeanwhile, HostStepRuns: the script did not
+    /// run.</exception>
     public Task<RemoteOutput> ChangeAsync(string what, string script, TimeSpan timeout, CancellationToken cancellationToken)
         => Lock.ChangeAsync(Script(what, script, timeout), [], cancellationToken);
 
-    /// <summary>Runs a script as root that changes none of the member's files; the caller looks at its exit status.</summary>
-    /// <param name="what">What it does, as a phrase that completes "failed to …".</param>
-    /// <param name="timeout">Time allowed, unless the target has a limit of its own.</param>
-    /// <param name="repeatable">True when it may be done twice: then it is done again after the connection dropped.</param>
-    /// <param name="input">What the script finds on descriptor 3, as a line of base64.</param>
+    /// <summary>Runs a script as root that changes none of the member's files. The caller must check the exit code.</summary>
+    /// <param name="what">What the script does, as a phrase that completes "failed to …".</param>
+    /// <param name="timeout">The timeout, unless the SSH target specifies its own.</param>
+    /// <param name="repeatable">Whether the script is safe to run twice. If so, it is retried after a dropped connection.</param>
+    /// <param name="input">The data that the script receives on file descriptor 3, as one line of base64.</param>
     public Task<RemoteOutput> RunAsync(
         string what, string script, TimeSpan timeout, CancellationToken cancellationToken, bool repeatable = false,
         ReadOnlyMemory<byte> input = default)
@@ -164,12 +171,12 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
         string[] paths, string[] units, string[] scripts, bool mayFail, CancellationToken cancellationToken)
     {
         string script = StatScript.Script(paths, units) + HostLockScript.Look + HostQuery.Join(scripts, mayFail);
-        RemoteOutput output = await RunAsync("look at the host", script, QueryTimeout, cancellationToken, repeatable: true);
+        RemoteOutput output = await RunAsync("inspect the host", script, QueryTimeout, cancellationToken, repeatable: true);
         RemoteAnswer answer = output.ThrowIfFailed().Answer;
         _lock?.Saw(answer);
         _openRun = answer.Value("open");
 
-        // Where a script may have failed, or a name on the host looks like the line between two, nothing is kept for later.
+        // Do not cache the scripts' output if a script may have failed, or if a name on the host looks like the separator line.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {
@@ -195,5 +202,5 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
 
     private void Dropped(EtcdSshException error, int next, TimeSpan pause)
         => log.Verbose(FormattableString.Invariant(
-            $"{HostName}: {error.Message} Attempt {next} follows in {pause.TotalSeconds} s."));
+            $"{HostName}: {error.Message} Attempt {next} starts in {pause.TotalSeconds} s."));
 }

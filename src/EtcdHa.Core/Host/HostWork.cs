@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>Work on one host among several: its failure is told, and is not the others'.</summary>
+/// <summary>Runs work on one of several hosts. A failure is reported to a callback, so that it does not affect the other hosts.</summary>
 internal static class HostWork
 {
-    /// <returns>False when it failed.</returns>
+    /// <returns>False if the work failed.</returns>
     public static async Task<bool> TryAsync(
         EtcdMember member, Action<EtcdMember, Exception> failed, Func<EtcdMember, CancellationToken, Task> work,
         CancellationToken cancellationToken)
@@ -15,7 +15,7 @@ internal static class HostWork
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            // A cancellation nobody asked for is a timeout that was not translated.
+            // A cancellation that the caller did not request is an unconverted timeout.
             failed(member, e is OperationCanceledException ? new TimeoutException(e.Message, e) : e);
             return false;
         }

@@ -3,43 +3,51 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>Told just before and after each batch of changes, which is one round trip's; an exception refuses the batch.</summary>
+/// <summary>
+/// A hook that is called before and after each batch of changes. A batch is one round trip. Throwing an exception rejects the batch.
+/// </summary>
 internal interface IChangeHook
 {
-    /// <summary>What it wants to know of the host: asked with the look that the changes are decided on.</summary>
+    /// <summary>The hook's own queries. They run in the same round trip as the queries from which the changes are computed.</summary>
     IEnumerable<HostQuery> Queries => [];
 
-    /// <summary>The answer to <see cref="Queries"/>.</summary>
+    /// <summary>Receives the response to <see cref="Queries"/>.</summary>
     void Saw(HostAnswer answer)
     {
     }
 
-    /// <summary>The changes are about to be applied; an exception leaves the host as it is.</summary>
-    /// <param name="changes">The batch, never empty, unchanged steps left out.</param>
+    /// <summary>Called before the changes are applied. An exception leaves the host unchanged.</summary>
+    /// <param name="changes">The batch, which is never empty and has no unchanged steps.</param>
     Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken);
 
-    /// <summary>All of them were applied. Not called for a batch that failed.</summary>
+    /// <summary>Called after all changes were applied. Not called for a batch that failed.</summary>
     Task EndedAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken);
 }
 
-/// <summary>What a step works with.</summary>
+/// <summary>The log, hook and options that a step uses.</summary>
 internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
 {
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>True when the kubelet has an etcd to start, whose health is waited for: that proves that it stays up.</summary>
+    /// <summary>
+    /// Whether the kubelet will start an etcd whose health is awaited later. That wait verifies that the kubelet stays up.
+    /// </summary>
     public bool EtcdVerifiesKubelet { get; init; }
 
-    /// <summary>Told when a step has made its last change and only waits for its effect; null: nothing else is to be done then.</summary>
+    /// <summary>
+    /// Called when a step has made its last change and only waits for the effect; null if the caller has no other work to start.
+    /// </summary>
     public Action? OnlyWaits { get; init; }
 
-    /// <summary>The time certificates must be valid at.</summary>
+    /// <summary>The time at which certificates must be valid.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 
-    /// <summary>A look behind the host's lock, after which nothing was changed; null: there is none.</summary>
+    /// <summary>
+    /// A response that was read under the host's lock and is still current, because nothing was changed since; null if there is none.
+    /// </summary>
     public HostAnswer? Known { get; init; }
 
-    /// <summary>The look that a step decides on, and its watch with it.</summary>
+    /// <summary>Runs a step's queries together with the hook's queries, and passes the response to the hook.</summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {
         HostAnswer answer = await session.QueryAsync([.. queries, .. Hook?.Queries ?? []], cancellationToken, known: Known);

@@ -3,12 +3,12 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>Everything that concerns a member on its host, seen in one round trip that changes nothing.</summary>
-/// <param name="Texts">Texts of files, by the path they were asked for; of those that are there and short.</param>
+/// <summary>All facts about a member on its host, gathered in one read-only round trip.</summary>
+/// <param name="Texts">The contents of the requested files, by path. Missing files and files over 64 KiB are omitted.</param>
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
-    // Larger files are none of those that are written here. A link has no text: what it leads to may be a private key, and a text is shown
-    // and saved. What the SSH user may exchange meanwhile is read as that user.
+    // EtcdHa writes no file larger than 64 KiB. Links are not read, because the text is displayed and saved and a link may point to a
+    // private key. Files in the SSH user's home are read as that user, who could swap them for a link after the check.
     private const string TextFunction = """
         text() {
             case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac
@@ -32,7 +32,7 @@ internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostE
         return new MemberFacts(target, answer, answer.Of(etcd), answer.Of(text));
     }
 
-    /// <summary>Asks for the texts of files, by path; of those that are there and short.</summary>
+    /// <summary>Returns a query for the contents of files, by path. Missing files and files over 64 KiB are omitted.</summary>
     public static HostQuery<IReadOnlyDictionary<string, string>> TextsOf(IReadOnlyList<string> paths)
         => new(TextFunction + string.Concat(paths.Select(path => $"text {PosixShell.Quote(path)}\n")), answer =>
         {

@@ -2,12 +2,12 @@ using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>A member on its host: all that a step needs to know of what is wanted there.</summary>
-/// <param name="Topology">The topology, with the staging folder's token.</param>
-/// <param name="StagingPath">The staging folder, absolute; it need not exist.</param>
+/// <summary>A member and its host, with everything that a step needs to know about the desired state.</summary>
+/// <param name="Topology">The topology, with the initial cluster token from the staging folder.</param>
+/// <param name="StagingPath">The absolute path of the staging folder, which does not have to exist.</param>
 internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string HostName, string StagingPath)
 {
-    /// <summary>What was asked for beside the topology.</summary>
+    /// <summary>The options that the operator specified in addition to the topology.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);

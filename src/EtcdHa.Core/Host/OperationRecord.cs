@@ -13,13 +13,15 @@ internal enum OperationKind
 
 /// <summary>Records on the hosts that an operation has started, so that every workstation knows about it. A record is a file that holds
 /// the command which finishes the operation. A restore has its own record, <see cref="RestoreMark"/>.</summary>
-/// <remarks>A host that is unreachable when the operation finishes keeps its record. Readers therefore believe a record only while the
-/// cluster is in the intermediate state.</remarks>
+/// <remarks>
+/// A host that is unreachable when the operation finishes keeps its record. Readers therefore trust a record only while the cluster is in
+/// the intermediate state.
+/// </remarks>
 internal static class OperationRecord
 {
     public const string Folder = "/var/lib/etcdha/unfinished";
 
-    /// <summary>The finishing command of each operation that the host has a record of.</summary>
+    /// <summary>The query for a host's unfinished operations, each with the command that finishes it.</summary>
     public static HostQuery<IReadOnlyDictionary<OperationKind, string>> Query { get; } = new(
         $$"""
         for kind in {{string.Join(' ', Enum.GetNames<OperationKind>())}}; do
@@ -28,7 +30,9 @@ internal static class OperationRecord
         """.ReplaceLineEndings("\n"),
         answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Visible(row[1])));
 
-    /// <summary>The finishing commands that the members' hosts record for one kind of operation. Skips hosts that do not answer.</summary>
+    /// <summary>
+    /// Returns the finishing commands that the members' hosts have recorded for one kind of operation. Skips unreachable hosts.
+    /// </summary>
     public static async Task<IReadOnlyList<string>> FindAsync(
         ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
     {

@@ -40,6 +40,6 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
     /// <summary>Pauses, for a loop that checks <see cref="IsExpired"/> itself.</summary>
     public Task PauseAsync(CancellationToken cancellationToken) => PauseAsync(interval, cancellationToken);
 
-    /// <summary>Pauses for another time than the interval.</summary>
+    /// <summary>Pauses for a given time instead of the polling interval.</summary>
     public Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) => Task.Delay(pause, clock, cancellationToken);
 }

@@ -3,13 +3,15 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>When programs of a host started: the CAs that etcd and API servers trust they read only then.</summary>
+/// <summary>
+/// Queries the start times of processes on a host. They matter because etcd and API servers read their trusted CAs only at startup.
+/// </summary>
 internal static class ProcessStart
 {
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // As StatScript tells it of a unit's process: rounded up. A process in another network namespace belongs to a tenant's pod.
+    // The start time is rounded up, as in StatScript. A process in another network namespace belongs to a tenant's pod and is skipped.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)
@@ -25,11 +27,11 @@ internal static class ProcessStart
 
         """;
 
-    /// <summary>Whether such a program runs.</summary>
+    /// <summary>Returns a query for whether a program is running.</summary>
     public static HostQuery<bool> IsRunning(string program)
         => new($"{Function}started {program}", answer => answer.Values("started").Length > 0);
 
-    /// <summary>Whether one started before a file was changed.</summary>
+    /// <summary>Returns a query for whether any process of a program started before a file was last modified.</summary>
     public static HostQuery<bool> IsBeforeChangeOf(string program, string path) => new(
         $"{Function}started {program}",
         answer => answer.Values("started").Any(s => long.Parse(s, CultureInfo.InvariantCulture) < answer.State.Paths[path].ModifiedAt))

@@ -1,14 +1,14 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>What becomes of a member's certificates that are in the staging folder already.</summary>
+/// <summary>Specifies which of a member's existing certificates in the staging folder are replaced.</summary>
 internal enum CertificateReplacement
 {
-    /// <summary>Right ones stay; one that is wrong is an error that says everything that is wrong.</summary>
+    /// <summary>Replaces no certificate. An invalid certificate causes an error that lists all problems.</summary>
     None,
 
-    /// <summary>Right ones stay; wrong ones are replaced, with new keys.</summary>
+    /// <summary>Keeps valid certificates, and reissues invalid certificates with new keys.</summary>
     Wrong,
 
-    /// <summary>All four are replaced, with new keys.</summary>
+    /// <summary>Reissues all four certificates with new keys.</summary>
     All,
 }

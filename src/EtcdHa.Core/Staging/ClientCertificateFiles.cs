@@ -4,12 +4,12 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The files a client of etcd needs.</summary>
+/// <summary>Loads the TLS credentials that an etcd client needs.</summary>
 internal static class ClientCertificateFiles
 {
-    /// <summary>Reads CA, client certificate and key.</summary>
-    /// <exception cref="EtcdCertificateException"><c>ClientCertificateMissing</c>: one of them is not there;
-    /// <c>ClientCertificateUnreadable</c>: it cannot be read; or what is in them cannot be used.</exception>
+    /// <summary>Reads the CA certificate, the client certificate and its key.</summary>
+    /// <exception cref="EtcdCertificateException"><c>ClientCertificateMissing</c>: a file does not exist;
+    /// <c>ClientCertificateUnreadable</c>: a file cannot be read; or the content of a file is unusable.</exception>
     public static EtcdClientCredentials Read(string caPath, string certificatePath, string keyPath)
     {
         string? missing = new[] { caPath, certificatePath, keyPath }.FirstOrDefault(p => !File.Exists(p));
@@ -29,12 +29,15 @@ internal static class ClientCertificateFiles
         }
     }
 
-    /// <summary>Reads those that are named, and the staging folder's where none is. Where the healthcheck client's key was removed and
-    /// the CA's was kept, a certificate is made for the moment; the API servers' own is what its test is about.</summary>
-    /// <param name="caPath">The CA certificate; null: the staging folder's.</param>
-    /// <param name="certificatePath">The client certificate; null: the member's.</param>
-    /// <param name="keyPath">Its private key; null: the member's.</param>
-    /// <exception cref="EtcdCertificateException">As <see cref="Read(string, string, string)"/>.</exception>
+    /// <summary>
+    /// Reads the given files, and uses the staging folder's file for each path that is null. If the healthcheck client key was removed but
+    /// the CA key was kept, a temporary certificate is issued. The API server's client certificate is never substituted, because the caller
+    /// wants to test that certificate.
+    /// </summary>
+    /// <param name="caPath">The CA certificate; null for the CA in the staging folder.</param>
+    /// <param name="certificatePath">The client certificate; null for the member's staged certificate.</param>
+    /// <param name="keyPath">The client's private key; null for the member's staged key.</param>
+    /// <exception cref="EtcdCertificateException">See <see cref="Read(string, string, string)"/>.</exception>
     public static EtcdClientCredentials Read(
         string stagingPath, EtcdTopology topology, EtcdMember member, EtcdClientIdentity client,
         string? caPath = null, string? certificatePath = null, string? keyPath = null)
@@ -49,14 +52,14 @@ internal static class ClientCertificateFiles
             keyPath ?? staging.KeyPath(member, name));
     }
 
-    /// <summary>A client with a certificate that is made for the moment and written nowhere; null where the CA's key is not here.</summary>
+    /// <summary>Issues a temporary client certificate in memory. Returns null if the CA key is not in the staging folder.</summary>
     public static EtcdClientCredentials? ForTheMoment(StagingFolder staging, EtcdTopology topology, EtcdMember member, string name)
         => ForTheMoment(
             staging.Ca, staging.Files.ReadText(staging.CaCertificatePath) ?? "",
             KubeadmCertificates.LeafOf(topology, member, name));
 
-    /// <summary>The same of any CA and profile.</summary>
-    /// <param name="trustPem">The CAs whose servers it trusts.</param>
+    /// <summary>Issues a temporary client certificate from the given CA and profile. Returns null if the CA key is missing.</summary>
+    /// <param name="trustPem">The CA certificates that the client trusts.</param>
     public static EtcdClientCredentials? ForTheMoment(StagedCa ca, string trustPem, CertificateProfile profile)
     {
         using IssuingCa? issuer = ca.Issuer();

@@ -3,7 +3,9 @@ using System.Runtime.Versioning;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>User and group of a folder, which .NET does not tell. By statx: its answer has the same form on every Linux.</summary>
+/// <summary>
+/// Reads the owner and group of a folder, which .NET does not expose. Uses statx, whose result has the same layout on every Linux.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal static class FolderOwner
 {
@@ -11,7 +13,7 @@ internal static class FolderOwner
     private const int NoFollow = 0x100; // AT_SYMLINK_NOFOLLOW
     private const uint UserAndGroup = 0x18; // STATX_UID | STATX_GID
 
-    /// <summary>Their IDs; null where the C library is too old to tell them.</summary>
+    /// <summary>Returns the folder's user ID and group ID; null if the C library is too old to have statx.</summary>
     public static (uint User, uint Group)? Of(string folder)
     {
         byte[] answer = new byte[256];
@@ -27,10 +29,12 @@ internal static class FolderOwner
         }
     }
 
-    /// <summary>Whether a user is the one of this process, root, or the one who called sudo for it.</summary>
+    /// <summary>Whether a user is root, the effective user of this process, or the user who started this process with sudo.</summary>
     public static bool IsOwnUser(uint user) => user == 0 || user == EffectiveUser() || IsCallerOfSudo("SUDO_UID", user);
 
-    /// <summary>As <see cref="IsOwnUser"/>, of groups: Ubuntu and others give each user one of his own.</summary>
+    /// <summary>
+    /// Applies the check of <see cref="IsOwnUser"/> to a group. Ubuntu and other distributions give each user a private group.
+    /// </summary>
     public static bool IsOwnGroup(uint group) => group == 0 || group == EffectiveGroup() || IsCallerOfSudo("SUDO_GID", group);
 
     private static bool IsCallerOfSudo(string variable, uint id)

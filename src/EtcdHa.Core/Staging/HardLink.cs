@@ -3,15 +3,17 @@ using System.Text;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The one way on Unix to give a finished file its name without replacing another: <c>File.Move</c> looks first and renames then,
-/// and of two runs at once the second would replace what the first has just written.</summary>
+/// <summary>
+/// Creates hard links, the only method on Unix to give a finished file its name without overwriting another file. <c>File.Move</c> checks
+/// and renames in two steps, so one of two concurrent runs could overwrite the other's file.
+/// </summary>
 internal static class HardLink
 {
     private const int Exists = 17; // EEXIST, on Linux and macOS
 
-    /// <summary>Gives a file a second name.</summary>
-    /// <returns>False where there is no such thing: Windows, whose rename does not replace, and file systems without links.</returns>
-    /// <exception cref="IOException">The name is taken.</exception>
+    /// <summary>Creates a hard link to an existing file.</summary>
+    /// <returns>False on file systems without hard links, and on Windows, where a rename does not overwrite.</returns>
+    /// <exception cref="IOException">A file with that name already exists.</exception>
     public static bool TryCreate(string existing, string name)
     {
         if (OperatingSystem.IsWindows())

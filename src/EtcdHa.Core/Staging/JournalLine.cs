@@ -3,18 +3,18 @@ using System.Text.Json.Serialization;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>One line of a workstation's journal, as JSON. What a kind does not have is left out.</summary>
+/// <summary>One JSON line of the workstation journal. Fields that do not apply to the line's kind are omitted.</summary>
 internal sealed record JournalLine
 {
     private static readonly JsonSerializerOptions Options =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
-    /// <summary><c>run</c>, <c>step</c>, <c>done</c>, <c>end</c> or <c>noted</c>.</summary>
+    /// <summary>The type of the line: <c>run</c>, <c>step</c>, <c>done</c>, <c>end</c> or <c>noted</c>.</summary>
     public required string Kind { get; init; }
 
     public required string RunId { get; init; }
 
-    /// <summary>When, UTC, by the workstation's clock.</summary>
+    /// <summary>The time of the event in UTC, from the workstation's clock.</summary>
     public required DateTimeOffset At { get; init; }
 
     public string? Owner { get; init; }
@@ -23,20 +23,20 @@ internal sealed record JournalLine
     public string? Cluster { get; init; }
     public string? Plan { get; init; }
 
-    /// <summary>The step's number in the plan; of a step.</summary>
+    /// <summary>The step's number in the plan. Set only on lines about a step.</summary>
     public int? Number { get; init; }
 
-    /// <summary>The host; null: the workstation.</summary>
+    /// <summary>The host that the step changes; null for the workstation.</summary>
     public string? Host { get; init; }
 
     public string? Action { get; init; }
 
-    /// <summary>What became of it; of a step or run that ended.</summary>
+    /// <summary>The outcome of a step or run that has ended.</summary>
     public string? Outcome { get; init; }
 
     public string Write() => JsonSerializer.Serialize(this, Options);
 
-    /// <summary>Reads a line; null when it is cut or none.</summary>
+    /// <summary>Parses a journal line. Returns null if the line is truncated or invalid.</summary>
     public static JournalLine? Read(string line)
     {
         try

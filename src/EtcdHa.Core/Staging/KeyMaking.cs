@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Waits for keys that are being made on the thread pool, and disposes of those that nobody takes.</summary>
+/// <summary>Waits for keys that are generated on the thread pool, and disposes of unused keys.</summary>
 internal static class KeyMaking
 {
-    // What was made before one of them failed holds a key.
+    // If one task fails, the results of the other tasks must be disposed of, because they hold private keys.
     public static async Task<T[]> AllOrNone<T>(IEnumerable<Task<T>> making)
         where T : IDisposable
     {
@@ -23,7 +23,7 @@ internal static class KeyMaking
         }
     }
 
-    // A key being made cannot be stopped: whoever cancels does not wait for it, and what comes of it is disposed of.
+    // Key generation cannot be interrupted. On cancellation, return immediately and dispose of the keys when they are ready.
     public static async Task<T[]> OrDispose<T>(this Task<T[]> making, CancellationToken cancellationToken)
         where T : IDisposable
     {

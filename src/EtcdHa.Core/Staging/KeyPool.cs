@@ -3,8 +3,10 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Private keys that are made in memory before they are needed, while hosts and operator are waited for: those of RSA take
-/// seconds. Each is given out once; what nobody took goes with the stock.</summary>
+/// <summary>
+/// Generates private keys in memory while a command waits for the hosts or the operator, because an RSA key takes seconds. Each key is
+/// handed out once. Unused keys are disposed of with the pool.
+/// </summary>
 internal sealed class KeyPool : IDisposable
 {
     private readonly ConcurrentQueue<Lazy<PrivateKey>> _keys;
@@ -17,18 +19,18 @@ internal sealed class KeyPool : IDisposable
         _algorithm = algorithm;
         _keys = new(Enumerable.Range(0, count).Select(_ => new Lazy<PrivateKey>(() => PrivateKey.Generate(algorithm))));
 
-        // One after the other, off the pool that the connections need.
+        // Generate the keys sequentially on a dedicated thread, because the connections need the thread pool.
         Lazy<PrivateKey>[] all = [.. _keys];
         _making = Task.Factory.StartNew(
             () => Array.ForEach(all, key => _ = _isClosed ? null : key.Value),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>A key that is the caller's from now on; made now where the stock has none.</summary>
+    /// <summary>Returns a key that the caller then owns. Generates a key if the pool has none of that algorithm.</summary>
     public PrivateKey Take(EtcdKeyAlgorithm algorithm)
         => algorithm == _algorithm && _keys.TryDequeue(out Lazy<PrivateKey>? key) ? key.Value : PrivateKey.Generate(algorithm);
 
-    // A key being made cannot be stopped, and is not waited for.
+    // Key generation cannot be interrupted, so Dispose does not wait for the current key.
     public void Dispose()
     {
         _isClosed = true;

@@ -3,8 +3,8 @@ namespace EtcdHa.Core.Staging;
 /// <summary>The fields that commands record in the topology file and its staged copy. A topology in a variable may predate them.</summary>
 internal static class RecordedFields
 {
-    /// <summary>The topology with everything that commands have recorded in its file and in the staging folder.</summary>
-    /// <exception cref="EtcdStagingException">Those of <see cref="StagedTopology.Resolve"/>.</exception>
+    /// <summary>Returns the topology with all fields that commands have recorded in its file and in the staging folder.</summary>
+    /// <exception cref="EtcdStagingException">See <see cref="StagedTopology.Resolve"/>.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
         => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
 
@@ -21,7 +21,7 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // If the staged copy confirms the topology's ID, the file is the one that is behind: a command could not write it.
+        // If the staged copy confirms the topology's cluster ID, the file is outdated because a command could not write it.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Staging;
 /// so a <c>$topology</c> variable may be older than both.</summary>
 internal static class RecordedSettings
 {
-    /// <summary>The topology with the settings of its file, and with the staged ones where the file has none.</summary>
+    /// <summary>Returns the topology with the settings from its file. Settings that the file lacks come from the staged copy.</summary>
     /// <param name="stagingPath">The staging folder. It need not exist.</param>
     public static EtcdTopology Apply(EtcdTopology topology, string stagingPath)
     {

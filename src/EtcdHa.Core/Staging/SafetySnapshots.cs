@@ -7,10 +7,12 @@ namespace EtcdHa.Core.Staging;
 /// cluster.</summary>
 internal sealed partial class SafetySnapshots(StagingFolder folder)
 {
-    /// <summary>How many stay. More than one, because a repeated upgrade must not delete the snapshot from before the upgrade.</summary>
+    /// <summary>
+    /// The number of snapshots to keep. Must exceed 1, so that a repeated upgrade does not delete the snapshot from before the upgrade.
+    /// </summary>
     public const int Kept = 3;
 
-    /// <summary>The complete snapshots, newest first.</summary>
+    /// <summary>Returns the complete snapshots, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
     /// <summary>Makes sure that git ignores the folder, and returns the path for a new snapshot.</summary>
@@ -22,7 +24,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     }
 
     /// <summary>Deletes the oldest snapshots.</summary>
-    /// <param name="verified">The snapshot that was just saved and verified. It stays, whatever the clock said.</param>
+    /// <param name="verified">The snapshot that was just saved and verified. This snapshot is kept regardless of its timestamp.</param>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Prune(string verified)
         => [.. List().Where(path => Path.GetFileName(path) != Path.GetFileName(verified)).Skip(Kept - 1).SelectMany(folder.Files.Delete)];

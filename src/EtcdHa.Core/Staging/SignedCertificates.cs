@@ -3,22 +3,25 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>A file of certificates that were signed elsewhere for a staging folder's requests.</summary>
+/// <summary>A file of certificates that an external CA signed for the certificate requests in a staging folder.</summary>
 internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topology, string path, DateTimeOffset now)
 {
     private readonly StagingFiles _files = folder.Files;
     private readonly List<string> _warnings = [];
 
-    /// <summary>What imported certificates have more than was asked for.</summary>
+    /// <summary>Warnings about imported certificates that contain more than was requested.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
-    /// <summary>Takes them. Each belongs to the request with its key, whoever's it is; certificates of CAs in the file, as signers often
-    /// add them, are passed over. All of the file is checked first.</summary>
-    /// <param name="members">The members to take them for; those of others are passed over.</param>
-    /// <param name="force">Replace a right certificate by another right one; one that is wrong is always replaced.</param>
+    /// <summary>
+    /// Imports the certificates. Each certificate is matched by public key to a request of any member. CA certificates, which signers often
+    /// add to the file, are skipped. The whole file is checked before anything is written.
+    /// </summary>
+    /// <param name="members">The members whose certificates are imported. Certificates of other members are skipped.</param>
+    /// <param name="force">Whether to replace an existing valid certificate. An invalid certificate is always replaced.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c>, <c>CertificateFileEmpty</c>;
-    /// <c>CertificateNotRequested</c>: no request has its key; <c>CertificateRefused</c>: signed by another CA, other SANs or key usages,
-    /// expired; <c>CertificateExists</c>; <c>CertificateAuthorityMissing</c>, or what is there cannot be the CA.</exception>
+    /// <c>CertificateNotRequested</c>: no request has the certificate's key; <c>CertificateRefused</c>: the certificate is signed by
+    /// another CA, has other SANs or key usages, or has expired; <c>CertificateExists</c>; <c>CertificateAuthorityMissing</c>, or the
+    /// staged CA is invalid.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
         string ca = folder.Ca.ReadPair(now).CertificatePem;
@@ -74,7 +77,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         (EtcdMember member, string name) = (request.Member, request.Profile.Name);
         string place = folder.CertificatePath(member, name);
         _warnings.AddRange(CertificateChecks.Surplus(pem, request.Profile)
-            .Select(more => $"{path}: {name} of {member}: {more}. etcd takes it."));
+            .Select(more => $"{path}: {name} of {member}: {more}. etcd accepts this certificate."));
         _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca);
         _files.Protect(folder.KeyPath(member, name));
         EtcdChange status = _files.WriteText(place, pem);

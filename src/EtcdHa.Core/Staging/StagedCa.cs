@@ -5,23 +5,26 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The certificate authority of a staging folder. What is there and cannot be a CA is refused, where kubeadm would use it without
-/// a word: <c>CertificateNotCA</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
-/// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>,
-/// <c>CertificateAuthorityKeyAlone</c>.</summary>
-/// <param name="name">Base name of its files; another one while two CAs are trusted (<see cref="StagedRotation"/>).</param>
+/// <summary>
+/// The CA of a staging folder. Unlike kubeadm, which would use them silently, this class rejects files that are not a valid CA:
+/// <c>CertificateNotCA</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
+/// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>, <c>CertificateAuthorityKeyAlone</c>.
+/// </summary>
+/// <param name="name">The base name of the CA's files. A CA rotation uses other names (<see cref="StagedRotation"/>).</param>
 internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertificates.CaName)
 {
     private readonly StagingFiles _files = folder.Files;
     private readonly string _certificatePath = folder.CaPath(name, ".crt");
     private readonly string _keyPath = folder.CaPath(name, ".key");
 
-    /// <summary>The CA's certificate, and whether its key is here.</summary>
+    /// <summary>The CA certificate, and whether the CA key is in the staging folder.</summary>
     internal sealed record Pair(string CertificatePem, bool HasKey);
 
-    /// <summary>Makes the CA a topology asks for, or takes the one that is there. That may have another key algorithm: its leaves need not
-    /// share it. Once cancelled, nothing is written.</summary>
-    /// <param name="rules">How it is made; null: as kubeadm of the topology's version does.</param>
+    /// <summary>
+    /// Creates the CA that the topology specifies, or returns the existing CA. An existing CA may use another key algorithm, because leaf
+    /// certificates need not share the CA's algorithm. Nothing is written after cancellation.
+    /// </summary>
+    /// <param name="rules">The rules for creating the CA; null to follow kubeadm of the topology's version.</param>
     public async Task<EtcdCertificateAuthority> EnsureAsync(
         EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken, KubeadmCertificateRules? rules = null)
     {
@@ -38,26 +41,28 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             cancellationToken);
         using PemWithKey made = (await KeyMaking.AllOrNone([making]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
 
-        // The key first, as kubeadm does: a certificate without its key would pass for an external CA.
+        // Write the key first, as kubeadm does: a certificate without its key would be mistaken for an external CA.
         _files.Write(_keyPath, made.KeyPem.Span, secret: true, replace: false);
         _files.WriteText(_certificatePath, made.Pem, replace: false);
         return Describe(new Pair(made.Pem, HasKey: true), EtcdChange.Created) with { Topology = topology };
     }
 
-    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityMissing</c>, or it cannot be the CA.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityMissing</c>, or the staged CA is invalid.</exception>
     public EtcdCertificateAuthority Read(DateTimeOffset now) => Describe(ReadPair(now), EtcdChange.Unchanged);
 
-    /// <summary>The CA that is there; null when there is none yet, and no certificate of a member either.</summary>
+    /// <summary>Returns the staged CA; null if the folder has neither a CA nor any member certificate.</summary>
     public EtcdCertificateAuthority? Find(DateTimeOffset now) => folder.HasCertificates ? Read(now) : null;
 
-    /// <summary>Takes a CA made elsewhere. Every certificate of the file is copied and nothing else of it; the key is written in the form
-    /// kubeadm uses.</summary>
-    /// <param name="certificatePath">PEM; of a bundle the certificate that the key belongs to is the CA, without a key the first one; the
-    /// others are trusted beside it.</param>
-    /// <param name="keyPath">PEM, not encrypted, RSA or ECDSA; null to keep the key out of the staging folder.</param>
-    /// <param name="force">Replace a different CA; without a new key the old one's key is deleted.</param>
-    /// <exception cref="EtcdCertificateException">The file cannot be the CA; <c>CertificateFileUnreadable</c>;
-    /// <c>CertificateAuthorityExists</c>: a different CA is there.</exception>
+    /// <summary>
+    /// Imports an existing CA. Copies every certificate in the file and ignores all other content. The key is written in the format that
+    /// kubeadm uses.
+    /// </summary>
+    /// <param name="certificatePath">A PEM file. In a bundle, the CA is the certificate that matches the key, or the first certificate if
+    /// no key is given. The other certificates are also trusted.</param>
+    /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
+    /// <param name="force">Whether to replace a different CA. If no new key is given, the old CA key is deleted.</param>
+    /// <exception cref="EtcdCertificateException">The file is not a valid CA; <c>CertificateFileUnreadable</c>;
+    /// <c>CertificateAuthorityExists</c>: the staging folder has a different CA.</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
     {
         string text = Encoding.UTF8.GetString(ReadForeign(certificatePath));
@@ -86,8 +91,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
                 : EtcdChange.Updated);
     }
 
-    /// <summary>The CA, ready to sign; null when its key is not here.</summary>
-    /// <exception cref="CryptographicException">It cannot be read: <see cref="ReadPair"/> was not asked first.</exception>
+    /// <summary>Loads the CA for signing. Returns null if the CA key is not in the staging folder.</summary>
+    /// <exception cref="CryptographicException">The CA cannot be read. Call <see cref="ReadPair"/> first to validate the CA.</exception>
     public IssuingCa? Issuer()
     {
         if (_files.ReadText(_certificatePath) is not { } certificate || _files.Read(_keyPath) is not { } key)
@@ -123,7 +128,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return new Pair(certificate, key is not null);
     }
 
-    // Without a new key the old one's goes. True when anything changed.
+    // Deletes the old key if there is no new key. Returns whether anything changed.
     private bool ReplaceKey(PrivateKey? key)
     {
         if (key is null)
@@ -146,7 +151,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         try
         {
-            // A byte order mark, as some editors leave it, would hide the first PEM block; Windows PowerShell's > writes UTF-16.
+            // Some editors add a byte order mark, which would hide the first PEM block. The > operator of Windows PowerShell writes UTF-16.
             byte[] bytes = File.ReadAllBytes(path);
             if (bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble))
             {
@@ -172,7 +177,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     private static void RefuseOtherForm(string path, byte[] bytes)
     {
-        // Every DER structure of this kind is a SEQUENCE. Windows writes PKCS#7 also as text, which calls itself a certificate.
+        // DER certificates, keys and bundles all start with a SEQUENCE tag (0x30). Windows also writes PKCS#7 as text that is labeled as a
+        // certificate.
         X509ContentType type = TypeOf(bytes);
         bool isBinary = bytes is [0x30, ..];
         if (!isBinary && type != X509ContentType.Pkcs7)

@@ -3,37 +3,47 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The four leaf certificates of a member in a staging folder; the topology says SANs, key algorithm and validity.</summary>
+/// <summary>
+/// The four leaf certificates of a member in a staging folder. The topology specifies their SANs, key algorithm and validity.
+/// </summary>
 internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
 {
     private readonly StagingFiles _files = folder.Files;
 
-    /// <summary>Makes the certificates that are not there, and copies the CA's certificate beside them. Everything that is there is checked
-    /// first, and nothing is written when it is refused, or after a cancellation. Keys are made in parallel on the thread pool, never on
-    /// the caller's thread; several members may be worked on at once.</summary>
-    /// <remarks>A key is written before its certificate. When a run was interrupted between the two, the next one makes the certificate for
-    /// the key that is there (kubeadm stops with an error), so that no key is ever lost or replaced unasked. An interrupted replacement
-    /// leaves an old certificate beside a new key; the next run says so and asks to be told to replace it.</remarks>
-    /// <returns>Created when none of the four was there, Unchanged when all were right, else Updated; and the same for each.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateSetWrong</c>: files that are there are not what the topology asks for,
-    /// among them the three things kubeadm overlooks: no key, another's key, other SANs. <c>CertificateAuthorityKeyMissing</c>: a
-    /// certificate must be made and the CA's key is not here. <c>CertificateAuthorityMissing</c>, or what is there cannot be the
-    /// CA.</exception>
+    /// <summary>
+    /// Issues the missing certificates, and copies the CA certificate next to them. All existing files are checked first. Nothing is
+    /// written if that check fails, or after cancellation. Keys are generated in parallel on the thread pool, never on the caller's thread.
+    /// Safe to call for several members concurrently.
+    /// </summary>
+    /// <remarks>
+    /// A key is written before its certificate. If a run is interrupted between the two, the next run issues the certificate for the
+    /// existing key (kubeadm stops with an error), so no key is lost or replaced unless requested. An interrupted replacement leaves an old
+    /// certificate next to a new key. The next run reports that mismatch and requires an explicit replacement.
+    /// </remarks>
+    /// <returns>The set, with status Created if none of the four certificates existed, Unchanged if all were valid, and otherwise Updated.
+    /// Each certificate also has its own status.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateSetWrong</c>: existing files do not match the topology, including three
+    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CertificateAuthorityKeyMissing</c>: a
+    /// certificate must be issued, but the CA key is not in the staging folder. <c>CertificateAuthorityMissing</c>, or the staged CA is
+    /// invalid.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<EtcdCertificateSet> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
-    /// <summary>Replaces some of the four, with new keys, however they are; the others stay as they are, and what is missing is made,
-    /// too.</summary>
-    /// <param name="names">kubeadm's base names.</param>
-    /// <exception cref="EtcdCertificateException">As <see cref="EnsureAsync"/>.</exception>
+    /// <summary>
+    /// Reissues the named certificates with new keys, even if they are valid. Also issues missing certificates, and keeps all others.
+    /// </summary>
+    /// <param name="names">kubeadm's base names of the certificates.</param>
+    /// <exception cref="EtcdCertificateException">See <see cref="EnsureAsync"/>.</exception>
     public Task<EtcdCertificateSet> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
-    /// <summary>Says which certificates <see cref="EnsureAsync"/> would make without replacement, and refuses what it would refuse, but for
-    /// keys that were removed: the hosts have them. Writes nothing.</summary>
-    /// <returns>kubeadm's base names, in its order; with <see cref="KubeadmCertificates.CaName"/> first when the member has no copy
-    /// of the CA's.</returns>
+    /// <summary>
+    /// Lists the certificates that <see cref="EnsureAsync"/> would issue without replacement. Throws the same errors, except for keys that
+    /// were removed, because the hosts have those keys. Writes nothing.
+    /// </summary>
+    /// <returns>kubeadm's base names, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/> comes first if the member has no copy of
+    /// the CA certificate.</returns>
     public IReadOnlyList<string> Missing()
     {
         if (!folder.HasCertificates)
@@ -51,7 +61,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             : [KubeadmCertificates.CaName, .. missing];
     }
 
-    /// <summary>Refuses where those that are not right could not be replaced. Writes nothing.</summary>
+    /// <summary>Throws if the staged CA cannot reissue the member's invalid or missing certificates. Writes nothing.</summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {
@@ -64,13 +74,13 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    /// <summary>Whether all four are there and right.</summary>
+    /// <summary>Whether all four certificates exist and are valid.</summary>
     public bool AreValid
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(now)).All(leaf => leaf.IsValid);
 
-    /// <summary>The set when all four are there and right; null when some are missing.</summary>
-    /// <param name="imported">Those that were just imported, for their status; others are Unchanged.</param>
-    /// <exception cref="EtcdCertificateException"><c>CertificateSetWrong</c>, or the CA is missing or wrong.</exception>
+    /// <summary>Returns the certificate set if all four certificates exist and are valid; null if any is missing.</summary>
+    /// <param name="imported">The certificates that were just imported. They keep their status; all others are Unchanged.</param>
+    /// <exception cref="EtcdCertificateException"><c>CertificateSetWrong</c>, or the CA is missing or invalid.</exception>
     public EtcdCertificateSet? Find(IEnumerable<EtcdCertificate> imported)
     {
         if (folder.MissingCertificates(member).Count > 0)
@@ -153,7 +163,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             cancellationToken))).ConfigureAwait(false);
     }
 
-    // kubeadm signs them all the same, and then nobody accepts them.
+    // kubeadm signs certificates with names that the CA does not permit, but every TLS peer then rejects them.
     private void RequirePermitted(StagedCa.Pair ca, IEnumerable<Leaf> leaves)
     {
         if (CertificateChecks.WhyNotToSign(ca.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
@@ -181,13 +191,13 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             pem is not null ? CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, topology.KeyAlgorithm, now)
             : publicHalf is null ? []
             : key is null ? [publicHalf.Problem!]
-            : key.Algorithm != topology.KeyAlgorithm ? [$"it has no certificate, and {WrongAlgorithm(key, topology)}"]
+            : key.Algorithm != topology.KeyAlgorithm ? [$"the key has no certificate, and {WrongAlgorithm(key, topology)}"]
             : [];
         return new Leaf(profile, pem, publicHalf is not null, findings);
     }
 
     internal static string WrongAlgorithm(PrivateKey key, EtcdTopology topology)
-        => $"its algorithm is {key.AlgorithmName}, the topology asks for {topology.KeyAlgorithm.KubeadmName()}";
+        => $"the key algorithm is {key.AlgorithmName}, but the topology specifies {topology.KeyAlgorithm.KubeadmName()}";
 
     private void Refuse(StagedCa.Pair ca, Leaf[] leaves)
     {
@@ -205,7 +215,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         string[] wrong =
         [
             .. copy is null || copy == ca.CertificatePem ? Array.Empty<string>()
-                : [$"{KubeadmCertificates.CaCertificateFile}: it is not the staging folder's CA"],
+                : [$"{KubeadmCertificates.CaCertificateFile}: the certificate differs from the staging folder's CA"],
             .. leaves.Where(leaf => leaf.Findings.Count > 0).Select(leaf =>
                 $"{(leaf.Pem is null ? leaf.Profile.KeyFile : leaf.Profile.CertificateFile)}: {string.Join("; ", leaf.Findings)}"),
         ];
@@ -236,7 +246,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         public bool IsValid => Pem is not null && Findings.Count == 0;
 
-        /// <summary>An interrupted run left a key that a certificate can be made for.</summary>
+        /// <summary>Whether an interrupted run left a usable key that has no certificate yet.</summary>
         public bool AwaitsCertificate => Pem is null && HasKey && Findings.Count == 0;
     }
 }

@@ -6,14 +6,14 @@ using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>What the staging folder holds for one member.</summary>
+/// <summary>Reads the staged files of one member.</summary>
 internal static class StagedMember
 {
-    /// <summary>Reads everything that goes to a member's host.</summary>
-    /// <param name="includeCaKey">True: with <c>etcd/ca.key</c>, unless the CA is an external one.</param>
-    /// <param name="isPlanned">True: as <see cref="PlannedFiles"/> has them, perhaps without keys.</param>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a step before this one was not run, or its keys were removed;
-    /// <c>StagingCaKeyMissing</c>: the CA's key is wanted and not here.</exception>
+    /// <summary>Reads all files that are copied to a member's host.</summary>
+    /// <param name="includeCaKey">Whether to include <c>etcd/ca.key</c>. Ignored for an external CA.</param>
+    /// <param name="isPlanned">Whether to read only the <see cref="PlannedFiles"/>, which may exclude the keys.</param>
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: an earlier step was not run, or the keys were removed;
+    /// <c>StagingCaKeyMissing</c>: the CA key is requested but is not in the staging folder.</exception>
     public static (IReadOnlyList<StagedFile> Pki, string KubeadmConfig) Read(
         string stagingPath, EtcdMember member, bool includeCaKey, bool isPlanned = false)
     {
@@ -25,8 +25,10 @@ internal static class StagedMember
         return (ReadFiles(folder, member, files), config);
     }
 
-    /// <summary>The files a plan brings to a member's host: keys that were removed from here are there already, and stay as they
-    /// are.</summary>
+    /// <summary>
+    /// Lists the files that a plan copies to a member's host. Keys that were removed from the staging folder are omitted: the host already
+    /// has them and keeps them.
+    /// </summary>
     public static IEnumerable<string> PlannedFiles(StagingFolder folder, EtcdMember member, bool includeCaKey)
     {
         bool keysWereRemoved = folder.KeysWereRemoved(member);
@@ -34,11 +36,12 @@ internal static class StagedMember
             .Where(file => !keysWereRemoved || !StagedFile.IsKeyPath(file) || folder.Files.Exists(folder.HostFilePath(member, file)));
     }
 
-    /// <summary>Reads and checks the files: the CA is one and valid, the certificate is signed by it, valid, for a client, and the
-    /// key's.</summary>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a step before this one was not run, or its keys were
-    /// removed.</exception>
-    /// <exception cref="EtcdCertificateException"><c>ClientFilesWrong</c>: etcd or the API server would refuse them.</exception>
+    /// <summary>
+    /// Reads and validates the API server's client files. The CA must be a valid CA. The certificate must be valid, be signed by that CA,
+    /// allow client authentication, and match the key.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: an earlier step was not run, or the keys were removed.</exception>
+    /// <exception cref="EtcdCertificateException"><c>ClientFilesWrong</c>: etcd or the API server would reject the files.</exception>
     public static StagedClient ReadClient(string stagingPath, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
     {
         var folder = new StagingFolder(stagingPath);
@@ -70,7 +73,7 @@ internal static class StagedMember
             };
     }
 
-    /// <summary>Reads some of the files that go to the certificates directory of a member's host.</summary>
+    /// <summary>Reads the named files that are copied to the certificates directory of a member's host.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>.</exception>
     internal static IReadOnlyList<StagedFile> ReadFiles(StagingFolder folder, EtcdMember member, IEnumerable<string> names)
     {
@@ -84,17 +87,21 @@ internal static class StagedMember
         })];
     }
 
-    /// <summary>True for the member whose host gets the CA key: the one that the topology names, unless the CA is external.</summary>
+    /// <summary>
+    /// Whether a member's host gets the CA key: the topology names the member as the CA key host, and the CA is not external.
+    /// </summary>
     public static bool GetsCaKey(string stagingPath, EtcdTopology topology, EtcdMember member)
         => topology.HoldsCaKey(member) && !new StagingFolder(stagingPath).HasExternalCa(member);
 
-    /// <summary>The files that a member's host should have, with the CA key where the topology puts it.</summary>
+    /// <summary>Returns the files that a member's host should have, including the CA key if the topology assigns it to that host.</summary>
     public static ExpectedFiles Expect(string stagingPath, EtcdTopology topology, EtcdMember member) => topology.CaKeyHost is null
         ? Expect(stagingPath, member, includesCaKey: true) with { IsCaKeyOptional = true }
         : Expect(stagingPath, member, topology.HoldsCaKey(member));
 
-    /// <summary>What the staging folder can say of the files a host should have; what it no longer holds is left out.</summary>
-    /// <param name="includesCaKey">True when the host should have <c>ca.key</c>; that of an external CA is nowhere.</param>
+    /// <summary>
+    /// Returns the files that a host should have according to the staging folder. Files that the folder no longer holds are omitted.
+    /// </summary>
+    /// <param name="includesCaKey">Whether the host should have <c>ca.key</c>. No host has the key of an external CA.</param>
     public static ExpectedFiles Expect(string stagingPath, EtcdMember member, bool includesCaKey)
     {
         var folder = new StagingFolder(stagingPath);
@@ -119,7 +126,7 @@ internal static class StagedMember
             keys);
     }
 
-    /// <summary>A certificate file of the folder; null if it does not exist.</summary>
+    /// <summary>Reads a certificate file in the staging folder. Returns null if the file does not exist.</summary>
     public static PlacedCertificate? ReadCertificate(StagingFolder folder, string path)
         => folder.Files.ReadText(path) is { } pem ? new(pem, File.GetLastWriteTimeUtc(path)) : null;
 

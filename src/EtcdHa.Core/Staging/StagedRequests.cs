@@ -3,25 +3,28 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>A member's certificate requests in a staging folder, for a CA whose key is elsewhere.</summary>
+/// <summary>A member's certificate signing requests in a staging folder, for an external CA.</summary>
 internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology, EtcdMember member)
 {
     private readonly StagingFiles _files = folder.Files;
 
-    /// <summary>Makes the private keys of the four leaves that are not there, and a certificate request for each beside the place of its
-    /// certificate. The CA need not be there yet. Everything that is there is checked first, and nothing is written when it is refused, or
-    /// after a cancellation. Keys are made in parallel on the thread pool; several members may be worked on at once.</summary>
-    /// <remarks>A right key without a request, left by an interrupted run or belonging to a certificate to be renewed, is kept and gets
-    /// one. A key that is replaced takes the certificate beside it along, which would fit no key any more.</remarks>
-    /// <returns>One a leaf: Created, Unchanged, or Updated when it replaced another one.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateRequestsWrong</c>: files that are there are not what the topology asks
-    /// for.</exception>
+    /// <summary>
+    /// Generates the missing private keys of the four leaf certificates, and writes a request for each next to the certificate's path. The
+    /// CA need not exist yet. All existing files are checked first. Nothing is written if that check fails, or after cancellation. Keys are
+    /// generated in parallel on the thread pool. Safe to call for several members concurrently.
+    /// </summary>
+    /// <remarks>
+    /// A valid key without a request is kept and gets a request. Such a key comes from an interrupted run, or belongs to a certificate that
+    /// is being renewed. When a key is replaced, its certificate is deleted, because the certificate no longer matches any key.
+    /// </remarks>
+    /// <returns>One request per leaf certificate, with status Created, Unchanged, or Updated if it replaced an earlier request.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateRequestsWrong</c>: existing files do not match the topology.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<IReadOnlyList<EtcdCertificateRequest>> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
-    /// <summary>Makes new keys and requests for some of the four, however they are; the certificates beside them go.</summary>
-    /// <param name="names">kubeadm's base names.</param>
+    /// <summary>Creates new keys and requests for the named certificates, even if they are valid, and deletes those certificates.</summary>
+    /// <param name="names">kubeadm's base names of the certificates.</param>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
@@ -74,7 +77,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // A key that is kept is written in kubeadm's form.
+        // A key that is kept is rewritten in kubeadm's format.
         bool keyKept = folder.ReadPublicHalf(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);
@@ -124,7 +127,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     {
         public bool IsValid => HasKey && HasRequest && Findings.Count == 0;
 
-        /// <summary>The key waits for its request.</summary>
+        /// <summary>Whether the existing key is valid and can be reused for the request.</summary>
         public bool KeepsKey => HasKey && Findings.Count == 0;
     }
 }

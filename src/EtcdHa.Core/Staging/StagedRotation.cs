@@ -4,14 +4,14 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// A CA that takes the place of another one. While it does, each has files of its own beside the CA's, <c>pki/etcd/old-ca.{crt,key}</c> and
-/// <c>new-ca.{crt,key}</c>, so that every part can be done again, from any workstation that has the folder, and taken back. Who signs and
-/// who is trusted stands in <c>ca.key</c> and <c>ca.crt</c>, as always: of several certificates the first is the one that signs.
+/// The state of a CA rotation in the staging folder. During the rotation, both CAs have their own files, <c>pki/etcd/old-ca.{crt,key}</c>
+/// and <c>new-ca.{crt,key}</c>, so every phase can be repeated or rolled back from any workstation that has the folder. As usual,
+/// <c>ca.key</c> is the signing key and <c>ca.crt</c> lists the trusted CAs, with the signing CA first.
 /// </summary>
-/// <param name="isRollback">True: the new CA makes way for the old one again.</param>
+/// <param name="isRollback">Whether the rotation goes back from the new CA to the old CA.</param>
 internal sealed class StagedRotation(StagingFolder folder, bool isRollback = false)
 {
-    /// <summary>Extension of the file that tells of <see cref="WasOldDropped"/>.</summary>
+    /// <summary>The extension of the marker file for <see cref="WasOldDropped"/>.</summary>
     public const string Dropped = ".dropped";
 
     private const string Old = "etcd/old-ca";
@@ -23,21 +23,21 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>Base names of the two CAs' files.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
-    /// <summary>The CA that is to remain.</summary>
+    /// <summary>The CA that remains after the rotation.</summary>
     public StagedCa Target => new(folder, _names.Coming);
 
-    /// <summary>The CA that goes.</summary>
+    /// <summary>The CA that the rotation removes.</summary>
     public StagedCa Outgoing => new(folder, _names.Leaving);
 
     public string TargetPem => Certificate(_names.Coming);
     public string OutgoingPem => Certificate(_names.Leaving);
 
-    /// <summary>The pass that was begun last, whether or not it came to its end; null: no rotation is under way.</summary>
+    /// <summary>The most recently started phase, whether or not it completed; null if no rotation is in progress.</summary>
     public EtcdAuthorityPass? Begun
     {
         get
         {
-            // The new CA's certificate is written last, and goes first.
+            // The new CA certificate marks a rotation in progress: it is written last and deleted first.
             if (Certificate(New).Length == 0)
             {
                 return null;
@@ -50,18 +50,20 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>True when the old CA has made way, and only what it left here was not deleted any more.</summary>
+    /// <summary>Whether the old CA has been replaced, and only its leftover files remain to be deleted.</summary>
     public bool HasEnded => Begun is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
 
-    /// <summary>False when the old CA's key is elsewhere, or lost.</summary>
+    /// <summary>Whether the old CA key is in the staging folder. False if the key is stored elsewhere or lost.</summary>
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
-    /// <summary>True once the last pass was begun, also on the way back from it: a process may have started with the new CA alone, whatever
-    /// its files hold by now.</summary>
+    /// <summary>
+    /// Whether the final phase was ever started, even if it is now being rolled back. If so, a running process may trust only the new CA,
+    /// regardless of what its files now contain.
+    /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
-    /// <summary>Refuses a rotation whose CA could not sign.</summary>
+    /// <summary>Throws if the key of the target CA is missing, because the rotation could not sign certificates.</summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
     {
@@ -74,21 +76,22 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Makes a new CA and puts the one there is beside it, which may have ended. Nobody trusts the new one yet.</summary>
-    /// <exception cref="EtcdCertificateException">There is no CA that could be replaced without an outage.</exception>
+    /// <summary>Creates the new CA and saves a copy of the current CA, which may have expired. The new CA is not trusted yet.</summary>
+    /// <exception cref="EtcdCertificateException">The staging folder has no CA that can be replaced without an outage.</exception>
     public async Task BeginAsync(EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken)
     {
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
-        // Whatever an interrupted beginning left was never used.
+        // Files from an interrupted start of a rotation were never used, so they can be deleted.
         Forget();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
             folder.CaPath(Old, ".crt"),
             string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
 
-        // Two CAs of one name are told apart by these alone, which kubeadm did not always write.
+        // Only the serial number and the subject key identifier distinguish two CAs with the same name. Some kubeadm versions did not set
+        // them.
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         rules = rules with
         {
@@ -98,9 +101,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         await new StagedCa(folder, New).EnsureAsync(topology, now, cancellationToken, rules);
     }
 
-    /// <summary>Makes the folder's CA, and the members' copies of its certificate, what they are in a pass; does nothing when they
-    /// are.</summary>
-    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityMissing</c>: one of the two is not here; nothing was
+    /// <summary>
+    /// Sets the staged CA files, and the members' copies of the CA certificate, to their content for the given phase. Files that already
+    /// match are not changed.
+    /// </summary>
+    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityMissing</c>: the old or the new CA is missing; nothing was
     /// written.</exception>
     public void Enter(EtcdAuthorityPass pass, EtcdTopology topology)
     {
@@ -112,7 +117,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         Keep();
         if (pass == EtcdAuthorityPass.Drop && !isRollback)
         {
-            _files.WriteText(folder.CaPath(Old, Dropped), "Hosts were given the new CA alone.\n");
+            _files.WriteText(folder.CaPath(Old, Dropped), "CA rotation: removal of the old CA from the hosts has started.\n");
         }
 
         string trusted = pass switch
@@ -130,11 +135,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Ends it: the key of the CA that went is gone.</summary>
+    /// <summary>Ends the rotation by deleting its files, including the key of the outgoing CA.</summary>
     public void Forget()
     {
-        // Without the new CA's certificate no rotation is under way, and nothing takes a key from here any more. The old one's is last: it
-        // tells that something is left to delete.
+        // Delete the new CA certificate first: without it, no rotation is in progress and the rotation's keys are no longer used. Delete
+        // the old CA certificate last, because it shows that the cleanup is incomplete.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
@@ -144,7 +149,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // Whoever was told that the CA's key is missing puts it where the CA's is.
+    // After a missing-key error, the operator puts the key at ca.key. Copy that key to the rotation file of the CA that it matches.
     private void Keep()
     {
         if (folder.ReadPublicHalf(folder.CaKeyPath) is not { } key)
@@ -161,7 +166,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    // A key that is kept elsewhere is in neither place.
+    // If the source key is missing because it is stored externally, the destination key is deleted too.
     private void Copy(string from, string to)
     {
         if (_files.Read(from) is not { } key)

@@ -2,11 +2,13 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The topology a staging folder belongs to, <c>&lt;staging&gt;/topology.yaml</c>. It keeps a generated initial-cluster-token, so
-/// that a script that makes its topology anew each time still writes the same bytes.</summary>
+/// <summary>
+/// The staged copy of the topology, <c>&lt;staging&gt;/topology.yaml</c>. The copy preserves a generated initial-cluster-token, so a script
+/// that re-creates its topology on every run still writes identical files.
+/// </summary>
 internal static class StagedTopology
 {
-    /// <summary>The topology to work with: as given, but with what commands have recorded in the folder since.</summary>
+    /// <summary>Returns the given topology, updated with the fields that commands have recorded in the staging folder.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingTokenDiffers</c>, <c>StagingClusterIdDiffers</c>: the topology or the folder is
     /// stale; <c>StagingFolderForeign</c>: the folder belongs to a cluster with no address in common.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
@@ -26,21 +28,21 @@ internal static class StagedTopology
                     EtcdError.StagingClusterIdDiffers, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
-        // The cluster ID goes with the token.
+        // The cluster ID depends on the token, so take both from the same copy.
         string? clusterId = staged.ClusterId ?? (IsUndecided(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
             : throw new EtcdStagingException(EtcdError.StagingTokenDiffers, stagingPath, NameOf(staged), NameOf(topology), refresh);
     }
 
-    /// <summary>The topology with the CA key host that its staged copy records, if it names none itself.</summary>
+    /// <summary>Returns the topology with the CA key host from the staged copy, unless the topology names a CA key host itself.</summary>
     public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
         => topology.CaKeyHost is null && staged is not null
             && (staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey))
                 ? topology with { CaKeyHost = staged.CaKeyHost }
                 : topology;
 
-    /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: as with <see cref="Resolve"/>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: see <see cref="Resolve"/>.</exception>
     public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);
 
     private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
@@ -51,21 +53,21 @@ internal static class StagedTopology
             : throw new EtcdStagingException(EtcdError.StagingFolderForeign, stagingPath, staged, topology);
     }
 
-    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: there is none.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the folder has no topology.</exception>
     public static EtcdTopology Read(string stagingPath)
     {
         string path = new StagingFolder(stagingPath).TopologyPath;
         return Find(stagingPath) ?? throw new EtcdStagingException(EtcdError.StagingTopologyMissing, path);
     }
 
-    /// <summary>Tells whether two topologies say the same, whether or not they are one object.</summary>
+    /// <summary>Whether two topologies have the same content.</summary>
     public static bool AreEqual(EtcdTopology one, EtcdTopology other) => Text(one) == Text(other);
 
-    /// <summary>The topology with a token, when it is to have one.</summary>
+    /// <summary>Returns the topology with a new initial-cluster-token, if its token is still to be generated.</summary>
     public static EtcdTopology WithToken(EtcdTopology topology, Func<int, byte[]> randomBytes)
         => IsUndecided(topology) ? topology with { InitialClusterToken = InitialClusterToken.New(randomBytes) } : topology;
 
-    /// <summary>Refuses a topology whose token is still to be made: made up here, it would be another one in the next run.</summary>
+    /// <summary>Throws if the topology's token has not been generated yet. A token generated here would differ in the next run.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingTokenMissing</c>.</exception>
     public static void RequireToken(EtcdTopology topology)
     {
@@ -75,7 +77,7 @@ internal static class StagedTopology
         }
     }
 
-    /// <summary>Writes the topology into the staging folder; the same bytes stay untouched.</summary>
+    /// <summary>Writes the topology into the staging folder, unless the file already has the same content.</summary>
     public static void Write(EtcdTopology topology, string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
@@ -88,16 +90,16 @@ internal static class StagedTopology
         return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
     }
 
-    // Who made the token up does not matter once it is there; one still to be made is not the same as none.
+    // An existing token is written the same whether it was generated or given. A token that is yet to be generated differs from no token.
     internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsUndecided(topology) });
 
-    // A token is wanted and not made yet.
+    // Whether the topology requests a generated token that does not exist yet.
     internal static bool IsUndecided(EtcdTopology topology) => topology is { InitialClusterToken: null, IsTokenGenerated: true };
 
     private static string NameOf(EtcdTopology topology)
-        => topology.InitialClusterToken ?? (IsUndecided(topology) ? "a new one" : TopologyFile.NoToken);
+        => topology.InitialClusterToken ?? (IsUndecided(topology) ? "a new token" : TopologyFile.NoToken);
 
-    /// <summary>True if a saved copy describes the topology's cluster: at least one member address is in both.</summary>
+    /// <summary>Whether a saved copy describes the topology's cluster, which means that they share at least one member address.</summary>
     public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
         => copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
 }

@@ -2,10 +2,10 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Says what a staging folder holds.</summary>
+/// <summary>Describes the contents of a staging folder.</summary>
 internal static class StagingContent
 {
-    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: it is none.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the path is not a staging folder.</exception>
     public static EtcdStaging Of(string stagingPath)
     {
         EtcdTopology topology = StagedTopology.Read(stagingPath);
@@ -26,8 +26,10 @@ internal static class StagingContent
         DateTimeOffset? EndOf(string path) => folder.Files.ReadText(path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null;
     }
 
-    /// <summary>The CA, and the certificates of some members, as far as they are there. No key is read.</summary>
-    /// <param name="place">What the rows have in common.</param>
+    /// <summary>
+    /// Lists the staged CA certificate and the given members' certificates, skipping missing files. Reads no private key.
+    /// </summary>
+    /// <param name="place">A template with the fields that all rows share.</param>
     public static IEnumerable<EtcdFoundCertificate> Certificates(
         EtcdFoundCertificate place, IEnumerable<EtcdMember> members, CertificateReview review)
     {

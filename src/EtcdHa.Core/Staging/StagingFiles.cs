@@ -3,11 +3,13 @@ using System.Text;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Reads and writes below one folder that holds private keys. No symbolic link is followed: a link could lead a key to where
-/// others read it, or a write to a file that is not ours. Every file has its mode from the start and appears whole, by a rename. It is not
-/// synced: after a power cut a file may be empty, which the next run reports.</summary>
-/// <param name="root">The folder.</param>
-/// <param name="isIgnoredByGit">True: the folder gets a .gitignore before any file is written.</param>
+/// <summary>
+/// Reads and writes files below a folder that holds private keys. Symbolic links are never followed, because a link could expose a key to
+/// other users or redirect a write to an unrelated file. Every file is created with its final mode and appears atomically, by a rename.
+/// Files are not synced to disk: after a power loss a file may be empty, which the next run reports.
+/// </summary>
+/// <param name="root">The folder that contains all files.</param>
+/// <param name="isIgnoredByGit">Whether the folder gets a .gitignore before any file is written.</param>
 internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 {
     private const string GitIgnore = "# Written by EtcdHa. This folder holds private keys and snapshots.\n*\n";
@@ -16,8 +18,10 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     private const UnixFileMode PrivateFolder = Private | UnixFileMode.UserExecute;
     private const UnixFileMode NotOwner = (UnixFileMode)0x3F;
 
-    /// <summary>What others may do with a file that is open here. A journal is read while a run writes it: Windows lets those only who
-    /// allow the writing, too.</summary>
+    /// <summary>
+    /// The share mode for reading files. A journal is read while a run writes it, and Windows permits that only if the reader also shares
+    /// write access.
+    /// </summary>
     public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     // Members are staged in parallel.
@@ -40,7 +44,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     /// <summary>Deletes the .gitignore if EtcdHa wrote it; returns what was deleted.</summary>
     public IReadOnlyList<string> DeleteGitIgnore() => ReadText(GitIgnorePath) == GitIgnore ? Delete(GitIgnorePath) : [];
 
-    /// <summary>A file's bytes; null when there is none.</summary>
+    /// <summary>Returns a file's bytes; null if the file does not exist.</summary>
     public byte[]? Read(string path) => Guard(path, () =>
     {
         if (!IsThere(path))
@@ -54,18 +58,18 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return content;
     });
 
-    /// <summary>A file's text; null when there is none.</summary>
+    /// <summary>Returns a file's text; null if the file does not exist.</summary>
     public string? ReadText(string path) => Read(path) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
 
     public bool Exists(string path) => Guard(path, () => IsThere(path));
 
-    /// <summary>Writes what is no secret, as UTF-8 without BOM.</summary>
+    /// <summary>Writes non-secret text as UTF-8 without BOM.</summary>
     public EtcdChange WriteText(string path, string text, bool replace = true)
         => Write(path, Encoding.UTF8.GetBytes(text), secret: false, replace);
 
     /// <summary>Writes a file, unless it has these bytes already.</summary>
-    /// <param name="secret">True: mode 0600; false: 0644 (both less the umask).</param>
-    /// <param name="replace">False: a file that is there with other bytes is an error.</param>
+    /// <param name="secret">True for mode 0600, false for mode 0644. The umask applies to both.</param>
+    /// <param name="replace">Whether to overwrite an existing file with different content. If false, such a file causes an error.</param>
     public EtcdChange Write(string path, ReadOnlySpan<byte> content, bool secret, bool replace)
     {
         byte[]? existing = Read(path);
@@ -94,7 +98,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return existing is null ? EtcdChange.Created : EtcdChange.Updated;
     }
 
-    /// <summary>Takes a key file's permissions away from group and others, should they have any.</summary>
+    /// <summary>Removes all group and other permissions from a key file.</summary>
     public void Protect(string path) => Guard(path, () =>
     {
         if (!IsThere(path))
@@ -114,7 +118,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return true;
     });
 
-    /// <summary>Deletes a file, and what an interrupted write of it left; returns what was there.</summary>
+    /// <summary>Deletes a file and the temporary files from interrupted writes of that file. Returns the deleted paths.</summary>
     public IReadOnlyList<string> Delete(string path) => Guard<IReadOnlyList<string>>(path, () =>
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -134,7 +138,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return gone;
     });
 
-    /// <summary>The folders directly in a folder, links left out; none when it does not exist.</summary>
+    /// <summary>Lists the direct subfolders of a folder, excluding links. The list is empty if the folder does not exist.</summary>
     public IReadOnlyList<string> Folders(string path) => Guard<IReadOnlyList<string>>(path, () =>
     {
         CheckFolders(path);
@@ -143,14 +147,14 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             : [];
     });
 
-    /// <summary>Everything directly in a folder; none when it does not exist.</summary>
+    /// <summary>Lists the files and folders directly in a folder. The list is empty if the folder does not exist.</summary>
     public IReadOnlyList<string> Entries(string path) => Guard<IReadOnlyList<string>>(path, () =>
     {
         CheckFolders(path);
         return Directory.Exists(path) ? [.. Directory.EnumerateFileSystemEntries(path).Order(StringComparer.Ordinal)] : [];
     });
 
-    /// <summary>Deletes a folder if it is there and empty.</summary>
+    /// <summary>Deletes a folder if it exists and is empty.</summary>
     public bool DeleteEmptyFolder(string path) => Guard(path, () =>
     {
         CheckFolders(path);
@@ -163,9 +167,11 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return true;
     });
 
-    /// <summary>Opens a file that is made, private, when it is not there. Files opened so are written in place: a journal, a
-    /// lock.</summary>
-    /// <exception cref="IOException">Another process holds it; anything else is an <see cref="EtcdStagingException"/>.</exception>
+    /// <summary>
+    /// Opens a file that is written in place, such as a journal or a lock. A missing file is created with owner-only permissions.
+    /// </summary>
+    /// <exception cref="IOException">Another process has locked the file. All other failures throw
+    /// <see cref="EtcdStagingException"/>.</exception>
     public FileStream Open(string path, FileShare share, FileOptions how = FileOptions.None)
     {
         Exists(path);
@@ -180,12 +186,12 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
     }
 
-    /// <summary>Makes a file that only its owner can read, to write to it.</summary>
+    /// <summary>Creates a file that only its owner can read, and opens the file for writing.</summary>
     public static FileStream CreatePrivate(string path) => OperatingSystem.IsWindows()
         ? WindowsAccess.CreateFile(path)
         : Open(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, Private);
 
-    /// <summary>Makes a folder that only its owner can open; those above it are as others.</summary>
+    /// <summary>Creates a folder that only its owner can open. Missing parent folders get the default permissions.</summary>
     public static void CreatePrivateFolder(string folder)
     {
         if (OperatingSystem.IsWindows())
@@ -237,7 +243,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
     }
 
-    // No buffer that would keep a copy of a key.
+    // Buffering is disabled, because a buffer would keep a copy of a private key in memory.
     private static FileStream Open(
         string path, FileMode how, FileAccess access, FileShare share, UnixFileMode mode, FileOptions options = FileOptions.None)
     {
@@ -257,7 +263,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             return;
         }
 
-        // The mode is for the last folder only, so each of ours is made by itself.
+        // .NET applies the mode only to the last folder of a path, so create each level below the root separately.
         string parent = Path.GetDirectoryName(folder)!;
         if (folder != root)
         {
@@ -267,7 +273,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         CreatePrivateFolder(folder);
     }
 
-    // Every folder from the root to this one must be a real folder, as far as it exists.
+    // Every existing path component from the root to this folder must be a real folder, not a link or a file.
     private void CheckFolders(string last)
     {
         string folder = root;
@@ -330,7 +336,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         null => false,
     };
 
-    // Null: nothing is there. One question to the file system, as it is asked for every folder above every file.
+    // Returns null if the path does not exist. Uses a single file system call, because this check runs for every parent folder of every
+    // file.
     private static bool? IsFolder(string path)
     {
         FileInfo info = new(path);
@@ -351,7 +358,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The error that led here says more.
+            // Ignore the cleanup error, because the original error is more useful.
         }
     }
 

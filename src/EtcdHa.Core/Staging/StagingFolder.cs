@@ -4,15 +4,16 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The folder on the workstation where everything is made before it is copied to the hosts. It holds private keys: folders are
-/// made with mode 0700, keys with 0600, certificates and configurations with 0644. Layout: <c>&lt;root&gt;/pki/etcd/ca.{crt,key}</c>,
-/// <c>&lt;root&gt;/&lt;member&gt;/kubeadmcfg.yaml</c> and <c>etcd.yaml</c>, <c>&lt;root&gt;/&lt;member&gt;/pki/…</c> as in kubeadm's
-/// certificates directory, without <c>ca.key</c>; requests for certificates, <c>.csr</c>, lie beside them. Everything in this room throws
-/// <see cref="EtcdStagingException"/> when the file system does not allow what it does. Different members may be worked on at the same
-/// time.</summary>
+/// <summary>
+/// The folder on the workstation where all files are generated before they are copied to the hosts. The folder holds private keys, so
+/// folders get mode 0700, keys 0600, and certificates and configurations 0644. Layout: <c>&lt;root&gt;/pki/etcd/ca.{crt,key}</c>,
+/// <c>&lt;root&gt;/&lt;member&gt;/kubeadmcfg.yaml</c> and <c>etcd.yaml</c>, and <c>&lt;root&gt;/&lt;member&gt;/pki/…</c> as in kubeadm's
+/// certificates directory, without <c>ca.key</c>. Certificate requests (<c>.csr</c>) are stored next to the certificates. All classes in
+/// this namespace throw <see cref="EtcdStagingException"/> on file system errors. Different members may be processed concurrently.
+/// </summary>
 internal sealed class StagingFolder
 {
-    /// <summary>The start of the base name of a CA that a refresh found to be replaced.</summary>
+    /// <summary>The base name prefix for a staged CA that a refresh found to be no longer in use.</summary>
     public const string RetiredCa = "etcd/retired-ca-";
 
     private const string KubeadmConfigName = "kubeadmcfg.yaml";
@@ -20,7 +21,7 @@ internal sealed class StagingFolder
     private const string CertificatesName = "pki";
     private static readonly string[] Extensions = [".crt", ".key", ".csr"];
 
-    /// <summary>Describes a staging folder; nothing is touched. It is made by the first write.</summary>
+    /// <summary>Describes a staging folder without accessing the disk. The first write creates the folder.</summary>
     /// <exception cref="ArgumentException">The path is not absolute.</exception>
     public StagingFolder(string path)
     {
@@ -33,7 +34,7 @@ internal sealed class StagingFolder
         Files = new StagingFiles(Path, isIgnoredByGit: true);
     }
 
-    /// <summary>Where <see cref="NewKey"/> takes keys from; null: it makes them.</summary>
+    /// <summary>The pool of pre-generated keys for <see cref="NewKey"/>; null to generate keys on demand.</summary>
     public KeyPool? Keys { get; init; }
 
     public string Path { get; }
@@ -44,12 +45,14 @@ internal sealed class StagingFolder
     public string CaKeyPath => CaPath(KubeadmCertificates.CaName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
-    /// <summary>The base names of the CAs that a refresh found to be replaced.</summary>
+    /// <summary>The base names of the staged CAs that a refresh found to be no longer in use.</summary>
     public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
 
-    /// <summary>Whether members are on their way to an older version of etcd: the cluster does not tell which they came from.</summary>
+    /// <summary>
+    /// Whether an etcd downgrade is in progress. The folder records this because the cluster does not report the members' previous version.
+    /// </summary>
     public bool IsDowngrading
     {
         get => Files.Exists(DowngradePath);
@@ -57,7 +60,7 @@ internal sealed class StagingFolder
         {
             if (value)
             {
-                Files.WriteText(DowngradePath, "Members get an older version of etcd.\n");
+                Files.WriteText(DowngradePath, "An etcd downgrade is in progress.\n");
             }
             else
             {
@@ -68,12 +71,16 @@ internal sealed class StagingFolder
 
     private string DowngradePath => Join(Path, "downgrade.txt");
 
-    /// <summary>True when the folder holds the CA or any member's certificate or key: a new CA would not fit them.</summary>
+    /// <summary>
+    /// Whether the folder holds the CA or any member's certificate or key. A newly created CA would not match these files.
+    /// </summary>
     public bool HasCertificates => File.Exists(CaCertificatePath) || File.Exists(CaKeyPath)
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
-    /// <summary>Whether a topology's file is the one that this folder keeps beside what was made of it. An operator's own file of the same
-    /// name has the staging folder beside it, which is no member's.</summary>
+    /// <summary>
+    /// Whether a topology file is this folder's staged copy, which has generated files next to it. The operator's own file may have the
+    /// same name, but has only a staging folder next to it, and no CA or member folder.
+    /// </summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
         && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
 
@@ -82,7 +89,7 @@ internal sealed class StagingFolder
 
     public StagedRequests Requests(EtcdTopology topology, EtcdMember member) => new(this, topology, member);
 
-    /// <summary>A file of a CA.</summary>
+    /// <summary>Returns the path of a CA file.</summary>
     public string CaPath(string name, string extension) => Join(Path, $"{CertificatesName}/{name}{extension}");
 
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
@@ -93,7 +100,7 @@ internal sealed class StagingFolder
 
     public string CertificatesFolder(EtcdMember member) => Join(MemberFolder(member), CertificatesName);
 
-    /// <summary>A certificate of a member.</summary>
+    /// <summary>Returns the path of a member's certificate.</summary>
     /// <param name="name">kubeadm's base name; <see cref="KubeadmCertificates.CaName"/> is the member's copy of the CA.</param>
     public string CertificatePath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".crt");
 
@@ -101,37 +108,46 @@ internal sealed class StagingFolder
 
     public string RequestPath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".csr");
 
-    /// <summary>A file of those that go to a member's host: the CA's key lies once, in the folder's own pki.</summary>
-    /// <param name="name">Its path below the certificates directory.</param>
+    /// <summary>
+    /// Returns the staged path of a file that is copied to a member's host. The CA key is stored only once, in the top-level pki folder.
+    /// </summary>
+    /// <param name="name">The file's path relative to the certificates directory.</param>
     public string HostFilePath(EtcdMember member, string name)
         => name == KubeadmCertificates.CaKeyFile ? CaKeyPath : Join(CertificatesFolder(member), name);
 
-    /// <summary>Writes a member's configuration. One that differs only in <c>initial-cluster-state</c> is left as it is.</summary>
+    /// <summary>
+    /// Writes a member's kubeadm configuration. Keeps an existing file that differs only in <c>initial-cluster-state</c>.
+    /// </summary>
     public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => Files.WriteText(
         KubeadmConfigPath(member), ReadKubeadmConfig(member) is { } old && InitialClusterState.AreEquivalent(content, old) ? old : content);
 
     public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadText(KubeadmConfigPath(member));
 
-    /// <summary>Base names of the certificates a member does not have, in kubeadm's order.</summary>
+    /// <summary>Returns the base names of a member's missing certificates, in kubeadm's order.</summary>
     public IReadOnlyList<string> MissingCertificates(EtcdMember member)
         => [.. KubeadmCertificates.LeafNames.Where(name => !Files.Exists(CertificatePath(member, name)))];
 
-    /// <summary>Whether a member's certificates are signed by a CA whose key was never here: there is the CA's certificate without its key,
-    /// and a request of the member. A key that is missing for another reason, such as <c>Remove-EtcdStaging</c>, is not taken for
-    /// that.</summary>
+    /// <summary>
+    /// Whether a member uses an external CA: the folder has the CA certificate without its key, and a certificate request of the member.
+    /// The request distinguishes this case from a CA key that was deleted, for example by <c>Remove-EtcdStaging</c>.
+    /// </summary>
     public bool HasExternalCa(EtcdMember member) => Files.Exists(CaCertificatePath) && !Files.Exists(CaKeyPath)
         && KubeadmCertificates.LeafNames.Any(name => Files.Exists(RequestPath(member, name)));
 
-    /// <summary>True when a member has all its certificates and not one key: they were removed, as after <c>Remove-EtcdStaging</c>, and are
-    /// on its host.</summary>
+    /// <summary>
+    /// Whether a member has all its certificates but none of its keys, as after <c>Remove-EtcdStaging</c>. The keys are then on the
+    /// member's host.
+    /// </summary>
     public bool KeysWereRemoved(EtcdMember member) => KubeadmCertificates.LeafNames.All(
         name => Files.Exists(CertificatePath(member, name)) && !Files.Exists(KeyPath(member, name)));
 
-    /// <summary>A private key, and what may be known of it; both null when there is no file, the key alone when it cannot be
-    /// read.</summary>
+    /// <summary>
+    /// Reads a private key and its public information. Both are null if the file does not exist. Only the private key is null if the file
+    /// cannot be parsed.
+    /// </summary>
     public PrivateKey? ReadKey(string path, out CertificateKey? publicHalf) => ParseKey(Files.Read(path), out publicHalf);
 
-    /// <summary>Reads a key file's bytes, which are zeros afterwards.</summary>
+    /// <summary>Parses the bytes of a key file, and then overwrites the bytes with zeros.</summary>
     public static PrivateKey? ParseKey(byte[]? pem, out CertificateKey? publicHalf)
     {
         publicHalf = null;
@@ -152,10 +168,12 @@ internal sealed class StagingFolder
         return publicHalf;
     }
 
-    /// <summary>Deletes every private key with a name EtcdHa writes, in every member's folder; with what interrupted writes left.
-    /// Also deletes the safety snapshots. Certificates and configurations stay.</summary>
-    /// <returns>The files that are gone, absolute.</returns>
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: a run works with the folder.</exception>
+    /// <summary>
+    /// Deletes the private keys in every member's folder that have a file name EtcdHa uses, including temporary files from interrupted
+    /// writes. Also deletes the safety snapshots. Certificates and configurations are kept.
+    /// </summary>
+    /// <returns>The absolute paths of the deleted files.</returns>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another run is using the folder.</exception>
     public IReadOnlyList<string> RemoveKeys(bool keepCaKey)
     {
         RefuseHostsFolder();
@@ -165,9 +183,11 @@ internal sealed class StagingFolder
         return [.. keys.Concat(keepCaKey ? [] : CaPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
     }
 
-    /// <summary>Deletes every file with a name and place EtcdHa writes, and the folders that are empty then. The folder keeps no list of
-    /// who wrote what: a kubeadm configuration or a certificate put there by hand goes too. Other files stay and are reported.</summary>
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: a run works with the folder.</exception>
+    /// <summary>
+    /// Deletes every file at a path that EtcdHa uses, and then the empty folders. EtcdHa does not track who wrote a file, so a kubeadm
+    /// configuration or certificate that was added by hand is also deleted. Other files are kept and reported.
+    /// </summary>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another run is using the folder.</exception>
     public StagingRemoval Remove()
     {
         RefuseHostsFolder();
@@ -200,7 +220,8 @@ internal sealed class StagingFolder
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
-    // /etc/kubernetes of a member's host has its certificates where this folder has the CA alone; so has a control plane's.
+    // Refuses to clean up /etc/kubernetes of a member or control plane host. Unlike a staging folder, that directory has leaf certificates
+    // in its top-level pki folder.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))
@@ -222,7 +243,7 @@ internal sealed class StagingFolder
             [.. files.Concat(holdsAuthority ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
         if (gone.Length > 0)
         {
-            // Innermost first.
+            // List the innermost folders first, so that their parents can become empty.
             string[] names = [$"{CertificatesName}/etcd", CertificatesName, .. holdsAuthority ? ["etcd"] : Array.Empty<string>()];
             string[] ours = [.. names.Select(name => Join(folder, name)), folder];
             removed.AddRange(gone);
@@ -231,12 +252,12 @@ internal sealed class StagingFolder
         }
     }
 
-    // Of the CA, and of the two it is made of while one takes the other's place.
+    // Lists the files of the current CA, of the old and new CA of a rotation, and of retired CAs.
     private IEnumerable<string> CaPaths(params string[] extensions)
         => StagedRotation.Names.Prepend(KubeadmCertificates.CaName).Concat(RetiredCas)
             .SelectMany(name => extensions.Select(extension => CaPath(name, extension)));
 
-    // Every certificate, key and request in a member's folder. A ca.key EtcdHa does not write there, but people copy it there by hand.
+    // Lists every certificate, key and request in a member's folder. EtcdHa writes no ca.key there, but operators copy it there by hand.
     private static IEnumerable<string> CertificateFileNames() => KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName)
         .SelectMany(name => Extensions.Select(extension => $"{CertificatesName}/{name}{extension}"));
 
@@ -245,7 +266,7 @@ internal sealed class StagingFolder
     private string TopFolderOf(string path)
         => Join(Path, System.IO.Path.GetRelativePath(Path, path).Split(System.IO.Path.DirectorySeparatorChar)[0]);
 
-    // Names were validated as RFC 1123 subdomains when the topology was made; a path must not depend on that.
+    // The topology has already validated member names as RFC 1123 subdomains. Check again, so that path safety does not depend on that.
     private string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
             ? Join(Path, name)

@@ -2,9 +2,11 @@ using EtcdHa.Core.Host.Locks;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The lock of a staging folder: a file that one process holds open. The system gives it back when the process ends, however it
-/// ends, so it never has to expire. Who holds it stands in the folder's journal. The file goes with the lock; only a process that was
-/// killed leaves it.</summary>
+/// <summary>
+/// The lock of a staging folder: a file that one process holds open. The operating system releases the lock when the process exits for any
+/// reason, so the lock needs no expiry. The folder's journal names the holder. The file is deleted on release; only a killed process leaves
+/// the file behind.
+/// </summary>
 internal sealed class StagingLock : IDisposable
 {
     public const string FileName = "run.lock";
@@ -13,11 +15,11 @@ internal sealed class StagingLock : IDisposable
 
     private StagingLock(FileStream file) => _file = file;
 
-    /// <summary>False where the file system knows no locks, as many network shares: another run is not noticed then.</summary>
+    /// <summary>Whether the lock blocks other runs. False on file systems without file locks, such as many network shares.</summary>
     public bool IsExclusive => !CanOpen(_file.Name);
 
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another process holds it.</exception>
-    /// <exception cref="EtcdStagingException">The file system does not allow it.</exception>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another process holds the lock.</exception>
+    /// <exception cref="EtcdStagingException">The lock file cannot be created or opened.</exception>
     public static StagingLock Take(string stagingPath)
     {
         if (TryTake(stagingPath) is { } taken)
@@ -31,13 +33,13 @@ internal sealed class StagingLock : IDisposable
     }
 
     /// <returns>The lock; null when another process holds it.</returns>
-    /// <exception cref="EtcdStagingException">The file system does not allow it.</exception>
+    /// <exception cref="EtcdStagingException">The lock file cannot be created or opened.</exception>
     public static StagingLock? TryTake(string stagingPath)
     {
         try
         {
-            // With this option .NET deletes the file before it gives the lock back, and opens it anew when it was deleted before it had the
-            // lock: nobody holds a lock on a file that is no longer there.
+            // With DeleteOnClose, .NET deletes the file before it releases the lock, and reopens a file that was deleted before the lock
+            // was acquired. So no process can hold a lock on a deleted file.
             string path = Path.Combine(stagingPath, FileName);
             return new StagingLock(new StagingFiles(stagingPath).Open(path, FileShare.None, FileOptions.DeleteOnClose));
         }
@@ -54,7 +56,7 @@ internal sealed class StagingLock : IDisposable
         return File.Exists(path) && !CanOpen(path);
     }
 
-    /// <summary>Takes away a folder that was made for the lock alone, when it holds nothing else.</summary>
+    /// <summary>Deletes a folder that was created only for the lock, if the folder is empty.</summary>
     public static void RemoveFolder(string stagingPath)
     {
         try
@@ -63,7 +65,7 @@ internal sealed class StagingLock : IDisposable
         }
         catch (IOException)
         {
-            // Somebody else uses it by now.
+            // Another process has started to use the folder.
         }
     }
 

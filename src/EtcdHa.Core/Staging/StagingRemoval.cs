@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>What removing a staging folder did.</summary>
-/// <param name="Remaining">What stays because EtcdHa does not write files of that name, absolute; empty when the folder itself is
-/// gone.</param>
+/// <summary>The result of removing a staging folder.</summary>
+/// <param name="Remaining">The absolute paths that were kept because EtcdHa does not write files with these names; empty if the folder
+/// itself was deleted.</param>
 internal sealed record StagingRemoval(IReadOnlyList<string> Removed, IReadOnlyList<string> Remaining);

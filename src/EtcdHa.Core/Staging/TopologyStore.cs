@@ -7,19 +7,19 @@ namespace EtcdHa.Core.Staging;
 
 internal static class TopologyStore
 {
-    /// <summary>Reads a topology file; relative paths in it become relative to the file.</summary>
-    /// <exception cref="EtcdTopologyException">The file is not a topology, with line and column; <c>TopologyFileUnreadable</c>: it cannot
-    /// be read.</exception>
+    /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
+    /// <exception cref="EtcdTopologyException">The file is not a valid topology (the error has the line and column);
+    /// <c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
 
-    // The topology as it is when read from that path.
+    // Returns the topology with its file path set, and with relative paths resolved against that file's folder.
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
         string AbsolutePath(string file) => file.StartsWith('~') ? file : Path.GetFullPath(file, folder);
         IReadOnlyList<string>? Absolute(IReadOnlyList<string>? files) => files?.Select(AbsolutePath).ToArray();
 
-        // $NAME stands for what an environment variable holds, as in ssh_config.
+        // As in ssh_config, $NAME refers to an environment variable.
         string? AbsoluteAgent(string? agent)
             => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : AbsolutePath(agent);
         T AbsoluteOptions<T>(T ssh)
@@ -49,8 +49,10 @@ internal static class TopologyStore
         };
     }
 
-    /// <summary>Changes a topology file in place. Only the values that change are edited: comments, key order, quoting, relative paths,
-    /// line endings, byte order mark and file mode stay.</summary>
+    /// <summary>
+    /// Edits a topology file in place. Only changed values are edited. Comments, key order, quoting, relative paths, line endings, byte
+    /// order mark and file mode are preserved.
+    /// </summary>
     /// <param name="change">Receives the topology as <see cref="Load"/> returns it.</param>
     /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file is unchanged.</exception>
@@ -60,7 +62,7 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // If the smallest edit is not enough, the second attempt also rewrites values that the file only spells differently.
+        // If the minimal edit is not enough, a second attempt also rewrites values that differ only in notation.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "its YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -79,13 +81,14 @@ internal static class TopologyStore
             }
         }
 
-        // The default API version depends on the Kubernetes version, so a file that spells it out must follow an upgrade.
+        // The default API version depends on the Kubernetes version. If the file sets the API version explicitly, an upgrade must update
+        // it.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TopologyFile.Write(topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.Differing(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
     }
 
-    /// <summary>The topology of a file; null if the file is missing or is not a valid topology.</summary>
+    /// <summary>Reads a topology file. Returns null if the file is missing or is not a valid topology.</summary>
     public static EtcdTopology? TryLoad(string path)
     {
         try
@@ -98,15 +101,17 @@ internal static class TopologyStore
         }
     }
 
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: it cannot be read.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static KubeadmConfigText LoadKubeadmConfig(string path) =>
         new(path, WorkstationFile.Read(path));
 
-    /// <summary>Writes a topology file atomically. A file that means the same is not touched; another topology is edited in
-    /// place.</summary>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a file that differs is there and <paramref name="replace"/> is
-    /// false; <c>TopologyFileUnwritable</c>.</exception>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: what is there cannot be compared.</exception>
+    /// <summary>
+    /// Writes a topology file atomically. An existing file with an equivalent topology is not changed. A file with a different topology is
+    /// edited in place.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a different file exists and <paramref name="replace"/> is false;
+    /// <c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>
     public static void Export(EtcdTopology topology, string path, bool withSchema, bool replace)
     {
         topology = Exported(topology);
@@ -125,7 +130,7 @@ internal static class TopologyStore
         }
     }
 
-    // An exported token counts as given, whoever generated it.
+    // An exported token is treated as explicitly set, even if it was generated.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

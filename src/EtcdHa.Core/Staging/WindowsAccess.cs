@@ -4,12 +4,14 @@ using System.Security.Principal;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>What mode 0700 and 0600 are to Unix: folders and keys that only the user, Administrators and SYSTEM can open. A folder outside
-/// the user's profile would else hand down what its drive allows, which is mostly that everybody reads.</summary>
+/// <summary>
+/// The Windows equivalent of modes 0700 and 0600: folders and keys that only the user, Administrators and SYSTEM can open. Otherwise, a
+/// folder outside the user's profile would inherit the drive's permissions, which usually let everyone read.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal static class WindowsAccess
 {
-    /// <summary>Makes a folder; what is made in it later is as private.</summary>
+    /// <summary>Creates a private folder. New files and subfolders inherit its permissions.</summary>
     public static void CreateFolder(string folder)
         => new DirectoryInfo(folder).Create(
             Private(new DirectorySecurity(), InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit));
@@ -17,7 +19,7 @@ internal static class WindowsAccess
     public static FileStream CreateFile(string path) => new FileInfo(path).Create(
         FileMode.CreateNew, FileSystemRights.Write, FileShare.None, 1, FileOptions.None, PrivateFile());
 
-    /// <summary>Takes a file from everybody else.</summary>
+    /// <summary>Restricts a file to the user, Administrators and SYSTEM.</summary>
     public static void Protect(string path) => new FileInfo(path).SetAccessControl(PrivateFile());
 
     private static FileSecurity PrivateFile() => Private(new FileSecurity(), InheritanceFlags.None);

@@ -2,17 +2,20 @@ using System.Text;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Files of text that the operator names: topologies, plans, reports, configurations. They hold no secret.</summary>
+/// <summary>
+/// Reads and writes text files at paths that the operator chooses: topologies, plans, reports and configurations. These files hold no
+/// secrets.
+/// </summary>
 internal static class WorkstationFile
 {
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>.</exception>
-    public static string Read(string path) => Find(path) ?? throw Unreadable(new FileNotFoundException("there is no such file"), path);
+    public static string Read(string path) => Find(path) ?? throw Unreadable(new FileNotFoundException("the file does not exist"), path);
 
-    /// <summary>Writes a file, whole or not at all; the same bytes stay untouched.</summary>
-    /// <returns>What was done.</returns>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a file that differs is there and <paramref name="replace"/> is
-    /// false; <c>TopologyFileUnwritable</c>.</exception>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: what is there cannot be compared.</exception>
+    /// <summary>Writes a file atomically, unless the file already has the same content.</summary>
+    /// <returns>Whether the file was created, updated or left unchanged.</returns>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a different file exists and <paramref name="replace"/> is false;
+    /// <c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>
     public static EtcdChange Write(string text, string path, bool replace)
     {
         string? existing = replace && !File.Exists(path) ? null : Find(path);
@@ -37,8 +40,10 @@ internal static class WorkstationFile
         }
     }
 
-    /// <summary>Writes a file beside the one a link leads to, and renames it over that. The same bytes stay untouched. None of it is a
-    /// secret: the umask decides who reads it.</summary>
+    /// <summary>
+    /// Writes a temporary file next to the target, following links, and renames it over the target. A file with the same content is not
+    /// changed. The content is not secret, so the umask determines who can read a new file.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
     /// <remarks>An existing file keeps its mode. With <paramref name="keepEncoding"/> it also keeps its byte order mark.</remarks>
     public static void WriteAtomically(string path, string text, bool keepEncoding = false)

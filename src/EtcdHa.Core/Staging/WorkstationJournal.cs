@@ -2,8 +2,10 @@ using System.Text;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The journal of a staging folder: lines of JSON, a step's beginning on disk before the step is taken. It holds no secret, and
-/// nothing is ever taken out of it.</summary>
+/// <summary>
+/// The append-only journal of a staging folder, in JSON Lines format. The start of each step is flushed to disk before the step runs. The
+/// journal holds no secrets.
+/// </summary>
 internal sealed class WorkstationJournal : IDisposable
 {
     public const string FileName = "journal.jsonl";
@@ -13,12 +15,12 @@ internal sealed class WorkstationJournal : IDisposable
 
     private WorkstationJournal(FileStream file) => _file = file;
 
-    /// <summary>Opens it to write; it is made when it is not there.</summary>
+    /// <summary>Opens the journal for appending, and creates the file if it does not exist.</summary>
     public static WorkstationJournal Open(string stagingPath)
     {
         FileStream file = new StagingFiles(stagingPath).Open(Path.Combine(stagingPath, FileName), StagingFiles.Shared);
 
-        // A line that was cut stays a line of its own.
+        // Terminate a truncated last line, so that the next entry starts on a new line.
         if (file.Length > 0)
         {
             file.Seek(-1, SeekOrigin.End);
@@ -31,7 +33,7 @@ internal sealed class WorkstationJournal : IDisposable
         return new WorkstationJournal(file);
     }
 
-    /// <summary>The runs it tells of, newest first; none when there is no journal.</summary>
+    /// <summary>Returns the recorded runs, newest first. The list is empty if there is no journal.</summary>
     public static IReadOnlyList<EtcdRunJournal> Read(string stagingPath)
     {
         JournalLine[] lines = [.. Lines(stagingPath)];
@@ -39,7 +41,7 @@ internal sealed class WorkstationJournal : IDisposable
         EtcdRunJournal[] runs = [.. lines.GroupBy(l => l.RunId).Select(run => Run(stagingPath, [.. run])).OfType<EtcdRunJournal>()];
         Array.Reverse(runs);
 
-        // Only the newest can be the one that works there now.
+        // Only the newest run can be the one that holds the lock now.
         if (isHeld && runs is [{ State: EtcdRunState.Interrupted } newest, ..])
         {
             runs[0] = newest with { State = EtcdRunState.Running };
@@ -48,10 +50,10 @@ internal sealed class WorkstationJournal : IDisposable
         return runs;
     }
 
-    /// <summary>Whether a run's interruption was told of already.</summary>
+    /// <summary>Whether the interruption of a run has already been reported.</summary>
     public static bool WasNoted(string stagingPath, string runId) => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);
 
-    /// <param name="wait">True to wait until it is on disk; what came before it is then, too.</param>
+    /// <param name="wait">Whether to flush this line, and all earlier lines, to disk before returning.</param>
     public void Add(JournalLine line, bool wait = true)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(line.Write() + "\n");

@@ -1,62 +1,66 @@
 namespace EtcdHa;
 
-/// <summary>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</summary>
+/// <summary>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</summary>
 public sealed record EtcdBackup
 {
-    /// <summary>The ending of a snapshot that <c>Protect-EtcdSnapshot</c> encrypted.</summary>
+    /// <summary>The file extension of a snapshot that <c>Protect-EtcdSnapshot</c> encrypted.</summary>
     public const string EncryptedExtension = ".cms";
 
-    /// <summary>The snapshot's file, absolute; the encrypted one where only that is there.</summary>
+    /// <summary>The absolute path of the snapshot file, or of the encrypted file if only that exists.</summary>
     public required string Path { get; init; }
 
-    /// <summary>What the topology was called: its name, or its members'.</summary>
+    /// <summary>The name of the topology, or the member names if the topology has no name.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>The cluster's ID in lower-case hex; null when no member told.</summary>
+    /// <summary>The cluster ID in lower-case hex; null if no member reported it.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>When it was taken, UTC.</summary>
+    /// <summary>When the backup was taken, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>The member whose data it is.</summary>
+    /// <summary>The member that the snapshot was taken from.</summary>
     public required string Source { get; init; }
 
-    /// <summary>What was found in the snapshot when it was taken.</summary>
+    /// <summary>The result of verifying the snapshot when the backup was taken.</summary>
     public required EtcdSnapshot Snapshot { get; init; }
 
     /// <summary>The images that the members ran.</summary>
     public IReadOnlyList<EtcdBackupImage> Images { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdBackupImage>();
 
-    /// <summary>The cluster as it was wanted: binds to the next cmdlet. Null when its file is missing or cannot be read.</summary>
+    /// <summary>
+    /// The topology saved with the backup; null if its file is missing or unreadable. Binds to the next cmdlet in the pipeline.
+    /// </summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>Files that are missing beside the snapshot, such as the manifest of a member whose host was down.</summary>
+    /// <summary>The files missing from the backup, such as the manifest of a member whose host was down.</summary>
     public IReadOnlyList<string> MissingFiles { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>The newest revision in it.</summary>
+    /// <summary>The latest revision in the snapshot.</summary>
     public long? Revision => Snapshot.Revision;
 
     /// <summary>Size of the snapshot in bytes.</summary>
     public long Length => Snapshot.Length;
 
-    /// <summary>True when every byte was what etcd wrote, fewer than half of the members had other data, and the file has kept its size.
-    /// <c>Test-EtcdSnapshot</c> reads it again.</summary>
+    /// <summary>
+    /// Whether the snapshot passed its integrity check, fewer than half of the members had different data, and the file size is unchanged.
+    /// <c>Test-EtcdSnapshot</c> verifies the file again.
+    /// </summary>
     public bool IsVerified
         => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.LiveProof != EtcdSnapshotProof.Different;
 
-    /// <summary>True when all that the cluster can be built from again is there, but for keys.</summary>
+    /// <summary>Whether the backup has every file needed to rebuild the cluster, except private keys.</summary>
     public bool IsComplete => MissingFiles.Count == 0;
 
-    /// <summary>True when only the encrypted snapshot is there.</summary>
+    /// <summary>Whether only the encrypted snapshot exists.</summary>
     public bool IsEncrypted => Path.EndsWith(EncryptedExtension, StringComparison.Ordinal);
 
     /// <summary>SHA-256 of the encrypted file in lower-case hex, recorded by <c>Protect-EtcdSnapshot</c>; null when none was
     /// recorded.</summary>
     public string? EncryptedSha256 { get; init; }
 
-    /// <summary>Whether -CopyCommand took it elsewhere; null when there was none.</summary>
+    /// <summary>Whether -CopyCommand copied the backup to another location; null if no copy command was given.</summary>
     public bool? IsCopied { get; init; }
 
-    /// <summary>The path.</summary>
+    /// <summary>Returns the path of the snapshot.</summary>
     public override string ToString() => Path;
 }

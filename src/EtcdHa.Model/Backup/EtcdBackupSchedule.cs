@@ -1,52 +1,52 @@
 namespace EtcdHa;
 
-/// <summary>The backups that the hosts of a cluster take by themselves, and how that goes.</summary>
+/// <summary>The status of the scheduled backups that the hosts of a cluster take.</summary>
 public sealed record EtcdBackupSchedule
 {
-    // A backup may be late by a host's turn and a random delay; one that is left out is not.
+    // Allow two intervals: a backup can be late by the host's time slot and a random delay. A longer gap means that a backup was missed.
     private const int Periods = 2;
 
-    /// <summary>The cluster: binds to the next cmdlet.</summary>
+    /// <summary>The topology of the cluster. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>When the hosts were looked at, UTC.</summary>
+    /// <summary>When the hosts were inspected, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>Each host, in the topology's order.</summary>
+    /// <summary>The status of each host, in topology order.</summary>
     public required IReadOnlyList<EtcdBackupScheduleHost> Hosts { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>How it goes; <see cref="EtcdBackupScheduleState.Ok"/> only where all of it was seen.</summary>
+    /// <summary>The overall state. It is <see cref="EtcdBackupScheduleState.Ok"/> only if every host could be inspected.</summary>
     public EtcdBackupScheduleState State
     {
         get
         {
-            // The newest backup may be on the host that was not seen.
+            // Do not report Stale while a host could not be inspected: that host may have the newest backup.
             EtcdBackupScheduleState worst = Hosts.Max(h => h.State);
             return worst < EtcdBackupScheduleState.Stale && !IsFresh && Hosts.All(h => h.State != EtcdBackupScheduleState.Unknown)
                 ? EtcdBackupScheduleState.Stale : worst;
         }
     }
 
-    /// <summary>The time from one backup to the next; null where that is not known.</summary>
+    /// <summary>The time between backups; null if unknown.</summary>
     public TimeSpan? Interval => Hosts.Max(h => h.Interval);
 
-    /// <summary>When the newest backup on any host was taken, UTC; null: none was seen.</summary>
+    /// <summary>When the newest backup on any host was taken, in UTC; null if no backup was found.</summary>
     public DateTimeOffset? LastBackup => Hosts.Max(h => h.LastBackup);
 
-    /// <summary>When the next host looks whether it is its turn, UTC; null where that is not known.</summary>
+    /// <summary>The next time that any host runs its backup timer, in UTC; null if unknown.</summary>
     public DateTimeOffset? NextRun => Hosts.Min(h => h.NextRun);
 
-    /// <summary>Why it does not go well, host by host; empty when it does.</summary>
+    /// <summary>The problem on each host; empty if the schedule is healthy.</summary>
     public string Reason => string.Join("; ", Hosts
         .Where(h => h.State != EtcdBackupScheduleState.Ok || State == EtcdBackupScheduleState.Stale)
         .Select(h => $"{h.Member}: {h.Reason}"));
 
-    // A clock that was wrong may have left a time that is still to come, which says nothing.
+    // Use the absolute difference: a wrong clock may have recorded a future time, which must not count as a recent backup.
     private bool IsFresh => (Time - LastBackup)?.Duration() <= Periods * Interval;
 
-    /// <summary>Cluster and state.</summary>
+    /// <summary>Returns the cluster name and the state.</summary>
     public override string ToString() => $"{Topology}: {State}";
 }

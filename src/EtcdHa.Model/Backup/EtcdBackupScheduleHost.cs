@@ -1,23 +1,24 @@
 namespace EtcdHa;
 
-/// <summary>The backups that one host takes by itself.</summary>
-/// <param name="Member">The member on it.</param>
-/// <param name="State">Never <see cref="EtcdBackupScheduleState.Stale"/>: only the leader's host has new backups.</param>
-/// <param name="Reason">What its last run said; else why nothing is known, or nothing saved.</param>
+/// <summary>The status of the scheduled backups on one host.</summary>
+/// <param name="Member">The member on the host.</param>
+/// <param name="State">The state of the host. Never <see cref="EtcdBackupScheduleState.Stale"/>, because only the leader's host has new
+/// backups.</param>
+/// <param name="Reason">The message of the last run; otherwise why the state is unknown or no backup was saved.</param>
 public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupScheduleState State, string Reason)
 {
-    /// <summary>The time from one run to the next; null where that is not known.</summary>
+    /// <summary>The time between runs; null if unknown.</summary>
     public TimeSpan? Interval { get; init; }
 
-    /// <summary>When its last run ended, UTC; null: there was none.</summary>
+    /// <summary>When the last run finished, in UTC; null if the timer has never run.</summary>
     public DateTimeOffset? LastRun { get; init; }
 
-    /// <summary>When the newest backup on it was taken, UTC; null: it has none.</summary>
+    /// <summary>When the newest backup on this host was taken, in UTC; null if the host has no backup.</summary>
     public DateTimeOffset? LastBackup { get; init; }
 
-    /// <summary>When it runs next, UTC; null where that is not known.</summary>
+    /// <summary>When the timer runs next, in UTC; null if unknown.</summary>
     public DateTimeOffset? NextRun { get; init; }
 
-    /// <summary>Member and state.</summary>
+    /// <summary>Returns the member name and the state.</summary>
     public override string ToString() => $"{Member}: {State}";
 }

@@ -1,18 +1,18 @@
 namespace EtcdHa;
 
-/// <summary>How backups by schedule go, the gravest last.</summary>
+/// <summary>The state of scheduled backups, in order of increasing severity.</summary>
 public enum EtcdBackupScheduleState
 {
-    /// <summary>There is a backup of the last two periods, and every host is ready to take the next one.</summary>
+    /// <summary>A backup was taken within the last two intervals, and every host is ready to take the next backup.</summary>
     Ok,
 
-    /// <summary>A host could not be looked at.</summary>
+    /// <summary>A host could not be inspected.</summary>
     Unknown,
 
     /// <summary>A host's last run failed.</summary>
     Failing,
 
-    /// <summary>No backup is newer than two periods.</summary>
+    /// <summary>The newest backup is more than two intervals old, or no backup exists.</summary>
     Stale,
 
     /// <summary>A host has no running backup timer.</summary>

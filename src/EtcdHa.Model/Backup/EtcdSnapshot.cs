@@ -1,87 +1,89 @@
 namespace EtcdHa;
 
-/// <summary>A snapshot file and what is in it. What could not be read for damage is null.</summary>
+/// <summary>A snapshot file and its contents. A value that could not be read because the file is damaged is null.</summary>
 public sealed record EtcdSnapshot
 {
-    /// <summary>The file, absolute.</summary>
+    /// <summary>The absolute path of the file.</summary>
     public required string Path { get; init; }
 
     /// <summary>Size of the file in bytes.</summary>
     public required long Length { get; init; }
 
-    /// <summary>What the file is worth.</summary>
+    /// <summary>The result of the integrity check.</summary>
     public EtcdSnapshotIntegrity Integrity
         => Findings.Any(f => f.Fault > EtcdSnapshotFault.SealMissing) ? EtcdSnapshotIntegrity.Invalid
         : Findings.Any(f => f.Fault == EtcdSnapshotFault.SealMissing) ? EtcdSnapshotIntegrity.Unsealed
         : EtcdSnapshotIntegrity.Verified;
 
-    /// <summary>What is wrong with it; empty when it is as etcd left it.</summary>
+    /// <summary>The problems found in the file; empty if the file is exactly as etcd wrote it.</summary>
     public IReadOnlyList<EtcdSnapshotFinding> Findings { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotFinding>();
 
     /// <summary>SHA-256 of the whole file in lower-case hex, as <c>sha256sum</c> writes it.</summary>
     public required string Sha256 { get; init; }
 
-    /// <summary>The newest revision, as <c>snapshot status</c> tells it.</summary>
+    /// <summary>The latest revision, as <c>snapshot status</c> reports it.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>Up to which revision the history was compacted; null when it never was, too.</summary>
+    /// <summary>The revision up to which the history was compacted; null if the history was never compacted.</summary>
     public long? CompactRevision { get; init; }
 
-    /// <summary>How many keys there are: what <c>snapshot status</c> of etcd 3.6 and newer calls total keys.</summary>
+    /// <summary>The number of keys. <c>snapshot status</c> of etcd 3.6 and later reports this value as total keys.</summary>
     public long? Keys { get; init; }
 
-    /// <summary>How many entries the database has, with their history and etcd's own: what <c>snapshot status</c> of etcd 3.5 and older
-    /// calls total keys.</summary>
+    /// <summary>
+    /// The number of database entries, including old revisions and etcd's internal entries. <c>snapshot status</c> of etcd 3.5 and earlier
+    /// reports this value as total keys.
+    /// </summary>
     public long? Entries { get; init; }
 
-    /// <summary>Size of the database in bytes: what <c>snapshot status</c> calls total size.</summary>
+    /// <summary>The size of the database in bytes. <c>snapshot status</c> reports this value as total size.</summary>
     public long? DatabaseSize { get; init; }
 
-    /// <summary>How many bytes of it are in use; the others are given back by a defragmentation, which a restore is not.</summary>
+    /// <summary>The number of database bytes in use. Defragmentation frees the unused bytes; a restore does not.</summary>
     public long? DatabaseSizeInUse { get; init; }
 
-    /// <summary>The hash that <c>snapshot status</c> tells.</summary>
+    /// <summary>The hash that <c>snapshot status</c> reports.</summary>
     public uint? StatusHash { get; init; }
 
-    /// <summary>The hash that <c>endpoint hashkv</c> of a member tells at the same revision and compaction.</summary>
+    /// <summary>The hash that <c>endpoint hashkv</c> reports for a member at the same revision and compact revision.</summary>
     public uint? DataHash { get; init; }
 
-    /// <summary>The last entry of the Raft log that is in it.</summary>
+    /// <summary>The index of the last Raft log entry that the snapshot includes.</summary>
     public ulong? ConsistentIndex { get; init; }
 
-    /// <summary>The Raft term of that entry; null from etcd 3.4, too, which did not write it down.</summary>
+    /// <summary>The Raft term of the entry at <see cref="ConsistentIndex"/>; null for etcd 3.4, which does not store it.</summary>
     public ulong? Term { get; init; }
 
-    /// <summary>The cluster's version, such as <c>3.5.0</c>; null where it was not written down, too.</summary>
+    /// <summary>The cluster version, such as <c>3.5.0</c>; null if the snapshot does not store it.</summary>
     public string? ClusterVersion { get; init; }
 
-    /// <summary>The version of the data, such as <c>3.6.0</c>; null from etcd 3.5 and older, too.</summary>
+    /// <summary>The storage version, such as <c>3.6.0</c>; null for etcd 3.5 and earlier.</summary>
     public string? StorageVersion { get; init; }
 
-    /// <summary>Who the members were.</summary>
+    /// <summary>The members of the cluster when the snapshot was taken.</summary>
     public IReadOnlyList<EtcdSnapshotMember> Members { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotMember>();
 
     /// <summary>IDs of members that had been removed, in lower-case hex.</summary>
     public IReadOnlyList<string> RemovedMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Alarms that were on.</summary>
+    /// <summary>The alarms that were active when the snapshot was taken.</summary>
     public IReadOnlyList<EtcdSnapshotAlarm> Alarms { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotAlarm>();
 
-    /// <summary>How many leases there were.</summary>
+    /// <summary>The number of leases.</summary>
     public long? Leases { get; init; }
 
-    /// <summary>Whether etcd's authentication was on.</summary>
+    /// <summary>Whether etcd authentication was enabled.</summary>
     public bool? IsAuthEnabled { get; init; }
 
-    /// <summary>What the members of the running cluster say of it.</summary>
+    /// <summary>The result of comparing the snapshot's data hash with the members of the running cluster.</summary>
     public EtcdSnapshotProof LiveProof { get; init; }
 
-    /// <summary>What an etcd told that was started with it; null when none was.</summary>
+    /// <summary>The result of starting a temporary etcd from the snapshot; null if this test was not run.</summary>
     public EtcdSnapshotBoot? Boot { get; init; }
 
-    /// <summary>The path, and what the file is worth.</summary>
+    /// <summary>Returns the path and the result of the integrity check.</summary>
     public override string ToString() => $"{Path}: {Integrity}";
 }

@@ -1,10 +1,10 @@
 namespace EtcdHa;
 
-/// <summary>An alarm that was on when a snapshot was taken. A cluster that is restored from it has it, too.</summary>
-/// <param name="MemberId">The member it was raised for, in lower-case hex.</param>
-/// <param name="Alarm"><c>NOSPACE</c> or <c>CORRUPT</c>; a number that etcd has no name for yet.</param>
+/// <summary>An alarm that was active when a snapshot was taken. A cluster restored from the snapshot has the same alarm.</summary>
+/// <param name="MemberId">The ID of the member that the alarm was raised for, in lower-case hex.</param>
+/// <param name="Alarm"><c>NOSPACE</c> or <c>CORRUPT</c>, or the number of an alarm type that has no name.</param>
 public sealed record EtcdSnapshotAlarm(string MemberId, string Alarm)
 {
-    /// <summary>As <c>etcdctl alarm list</c> writes it.</summary>
+    /// <summary>Returns the alarm in the format of <c>etcdctl alarm list</c>.</summary>
     public override string ToString() => $"memberID:{MemberId} alarm:{Alarm}";
 }

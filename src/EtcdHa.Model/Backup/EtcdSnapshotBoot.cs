@@ -1,29 +1,31 @@
 namespace EtcdHa;
 
-/// <summary>What an etcd told that was started with a snapshot's data beside a member, took a write, and was ended again.</summary>
+/// <summary>
+/// The result of a test restore: a temporary etcd was started from the snapshot on a member's host, accepted a write, and was stopped.
+/// </summary>
 public sealed record EtcdSnapshotBoot
 {
-    /// <summary>The member on whose host it ran, and whose program it was.</summary>
+    /// <summary>The member whose host and etcd binary were used.</summary>
     public required string Member { get; init; }
 
-    /// <summary>Version of that program, such as <c>3.5.30</c>.</summary>
+    /// <summary>The version of the etcd binary, such as <c>3.5.30</c>.</summary>
     public required string Version { get; init; }
 
-    /// <summary>The newest revision it had.</summary>
+    /// <summary>The latest revision that the temporary etcd reported.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>How many keys it had.</summary>
+    /// <summary>The number of keys that the temporary etcd reported.</summary>
     public required long Keys { get; init; }
 
-    /// <summary>Its hash of all its data, as <c>endpoint hashkv</c> tells it.</summary>
+    /// <summary>The hash of all data in the temporary etcd, as <c>endpoint hashkv</c> reports it.</summary>
     public required uint DataHash { get; init; }
 
-    /// <summary>True when revision, keys and hash are those that were read in the file.</summary>
+    /// <summary>Whether the revision, key count and hash match the values read from the snapshot file.</summary>
     public required bool IsSameData { get; init; }
 
-    /// <summary>How long it all took, bringing the snapshot there included.</summary>
+    /// <summary>How long the test took, including the upload of the snapshot.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Whether it served what the file has.</summary>
+    /// <summary>Returns <c>Served</c> if the temporary etcd served the same data as the file, otherwise <c>Different</c>.</summary>
     public override string ToString() => IsSameData ? "Served" : "Different";
 }

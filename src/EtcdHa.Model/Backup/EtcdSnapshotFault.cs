@@ -1,42 +1,44 @@
 namespace EtcdHa;
 
-/// <summary>What may be wrong with a snapshot file, the gravest last.</summary>
+/// <summary>The kinds of problem that a snapshot file can have, in order of increasing severity.</summary>
 public enum EtcdSnapshotFault
 {
-    /// <summary>A tool has opened it for writing since it was saved, as <c>etcdutl hashkv</c> does. Its data is what etcd wrote, and the
-    /// SHA-256 at its end that of the file then. <c>snapshot restore</c> refuses it without <c>--skip-hash-check</c>.</summary>
+    /// <summary>
+    /// A tool such as <c>etcdutl hashkv</c> opened the file for writing after it was saved. The data is intact, but the SHA-256 checksum
+    /// matches only the file as it was saved. <c>snapshot restore</c> rejects the file without <c>--skip-hash-check</c>.
+    /// </summary>
     SealOutdated,
 
-    /// <summary>There is no SHA-256 at its end.</summary>
+    /// <summary>The file has no SHA-256 checksum at its end.</summary>
     SealMissing,
 
-    /// <summary>The SHA-256 at its end is not that of the bytes before it.</summary>
+    /// <summary>The SHA-256 checksum at the end of the file does not match the contents.</summary>
     SealBroken,
 
-    /// <summary>It begins with no valid meta page: it is no bbolt database.</summary>
+    /// <summary>The file is not a bbolt database: it does not start with a valid meta page.</summary>
     NotDatabase,
 
-    /// <summary>It ends before the database does.</summary>
+    /// <summary>The file is shorter than the database that it contains.</summary>
     Truncated,
 
-    /// <summary>A page is named that the database does not have.</summary>
+    /// <summary>The database refers to a page that does not exist.</summary>
     PageOutOfRange,
 
-    /// <summary>Two places of the database claim the same page.</summary>
+    /// <summary>The database refers to the same page twice.</summary>
     PageUsedTwice,
 
-    /// <summary>A page is in no use and not free either.</summary>
+    /// <summary>A page is neither in use nor on the free list.</summary>
     PageLost,
 
-    /// <summary>A page is not what belongs there, or what it holds does not fit in it.</summary>
+    /// <summary>A page is not the expected page or type, or its contents exceed its size.</summary>
     PageMalformed,
 
-    /// <summary>Keys are not in order, so that some would not be found.</summary>
+    /// <summary>Keys are out of order, so lookups would miss some of them.</summary>
     KeysUnordered,
 
-    /// <summary>It is a bbolt database, but not etcd's.</summary>
+    /// <summary>The file is a bbolt database, but not an etcd database.</summary>
     NotEtcd,
 
-    /// <summary>A record of etcd's cannot be read.</summary>
+    /// <summary>An etcd record cannot be decoded.</summary>
     RecordMalformed,
 }

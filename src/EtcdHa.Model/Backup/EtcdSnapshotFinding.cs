@@ -1,16 +1,16 @@
 namespace EtcdHa;
 
-/// <summary>One thing that is wrong with a snapshot file.</summary>
-/// <param name="Fault">What it is.</param>
-/// <param name="Text">The same in words.</param>
+/// <summary>One problem in a snapshot file.</summary>
+/// <param name="Fault">The kind of problem.</param>
+/// <param name="Text">A description of the problem.</param>
 public sealed record EtcdSnapshotFinding(EtcdSnapshotFault Fault, string Text)
 {
-    /// <summary>The page of the database it was found on; null where it is not about one.</summary>
+    /// <summary>The database page that has the problem; null if the problem is not specific to a page.</summary>
     public long? Page { get; init; }
 
-    /// <summary>The bucket it was found in, such as <c>key</c>; null where it is not about one.</summary>
+    /// <summary>The bucket that has the problem, such as <c>key</c>; null if the problem is not specific to a bucket.</summary>
     public string? Bucket { get; init; }
 
-    /// <summary>The words.</summary>
+    /// <summary>Returns the description.</summary>
     public override string ToString() => Text;
 }

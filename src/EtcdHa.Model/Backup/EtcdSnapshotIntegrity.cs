@@ -1,15 +1,17 @@
 namespace EtcdHa;
 
-/// <summary>What a snapshot file is worth.</summary>
+/// <summary>The result of the integrity check of a snapshot file.</summary>
 public enum EtcdSnapshotIntegrity
 {
-    /// <summary>Its data is what etcd wrote: the SHA-256 at its end says so, and the database is whole.</summary>
+    /// <summary>The SHA-256 checksum confirms the data that etcd wrote, and the database structure is valid.</summary>
     Verified,
 
-    /// <summary>The database is whole, but nothing vouches for its values: it has no SHA-256 at its end. So is a file copied out of a data
-    /// directory.</summary>
+    /// <summary>
+    /// The database structure is valid, but the file has no SHA-256 checksum, so the values cannot be verified. This is normal for a file
+    /// copied from a data directory.
+    /// </summary>
     Unsealed,
 
-    /// <summary>It is damaged, incomplete, or no snapshot.</summary>
+    /// <summary>The file is damaged, incomplete, or not a snapshot.</summary>
     Invalid,
 }

@@ -1,20 +1,22 @@
 namespace EtcdHa;
 
-/// <summary>What the members of a running cluster say of a snapshot's data.</summary>
+/// <summary>The result of comparing a snapshot's data hash with the members of a running cluster.</summary>
 public enum EtcdSnapshotProof
 {
-    /// <summary>They were not asked.</summary>
+    /// <summary>The comparison was not requested.</summary>
     NotAsked,
 
-    /// <summary>The data is theirs: more than half of the members that answered have the same hash.</summary>
+    /// <summary>More than half of the members that responded have the same hash as the snapshot.</summary>
     Proven,
 
-    /// <summary>Half of them or more have other data: it is another cluster's, or a member's that is corrupt.</summary>
+    /// <summary>
+    /// At least half of the members that responded have a different hash. The snapshot is from another cluster or from a corrupt member.
+    /// </summary>
     Different,
 
-    /// <summary>They have compacted what it would be compared with, which says nothing against the snapshot.</summary>
+    /// <summary>The members have already compacted the revision to compare. This does not indicate a problem with the snapshot.</summary>
     NoLongerPossible,
 
-    /// <summary>No member answered.</summary>
+    /// <summary>No member responded.</summary>
     Unknown,
 }

@@ -1,15 +1,15 @@
 namespace EtcdHa;
 
-/// <summary>A part of a CA's rotation.</summary>
+/// <summary>A phase of a CA rotation.</summary>
 public enum EtcdAuthorityPass
 {
-    /// <summary>All that are left.</summary>
+    /// <summary>All remaining phases.</summary>
     All,
 
-    /// <summary>Every member trusts the new CA beside the old one.</summary>
+    /// <summary>Every member trusts both the old CA and the new CA.</summary>
     Trust,
 
-    /// <summary>The new CA signs, and every certificate is made anew by it.</summary>
+    /// <summary>Every certificate is reissued by the new CA.</summary>
     Leaves,
 
     /// <summary>The old CA is no longer trusted.</summary>

@@ -1,27 +1,29 @@
 namespace EtcdHa;
 
-/// <summary>What one pass of a CA's rotation did to a member, and how that was proven.</summary>
+/// <summary>The changes that one phase of a CA rotation made to a member, and the results of verifying them.</summary>
 public sealed record EtcdAuthorityUpdate : EtcdHostResult
 {
-    /// <summary>The pass.</summary>
+    /// <summary>The phase of the rotation.</summary>
     public required EtcdAuthorityPass Pass { get; init; }
 
-    /// <summary>Whom each of the member's ports takes for a client now.</summary>
+    /// <summary>The test connections that show which CA each port of the member now accepts.</summary>
     public required IReadOnlyList<EtcdAuthorityProbe> Probes { get; init => field = IndexedList.Of(value); }
 }
 
-/// <summary>A client of one CA that dialled a member, with a certificate made for that alone.</summary>
+/// <summary>A test connection to a member, made with a single-use client certificate from the old or the new CA.</summary>
 public sealed record EtcdAuthorityProbe
 {
-    /// <summary>The port, as a URL.</summary>
+    /// <summary>The URL of the tested port.</summary>
     public required string Url { get; init; }
 
-    /// <summary>True: the client was of the CA that stays; false: of the one that goes.</summary>
+    /// <summary>
+    /// Whether the client certificate was issued by the CA that the rotation keeps, rather than by the CA that it removes.
+    /// </summary>
     public required bool IsStaying { get; init; }
 
-    /// <summary>True when it got an answer; false when it was turned away.</summary>
+    /// <summary>Whether the member accepted the connection.</summary>
     public required bool IsAccepted { get; init; }
 
-    /// <summary><c>https://10.0.0.6:2380 refuses the CA that goes</c>.</summary>
-    public override string ToString() => $"{Url} {(IsAccepted ? "accepts" : "refuses")} the CA that {(IsStaying ? "stays" : "goes")}";
+    /// <summary>Returns the result, such as <c>https://10.0.0.6:2380 rejects the outgoing CA</c>.</summary>
+    public override string ToString() => $"{Url} {(IsAccepted ? "accepts" : "rejects")} the {(IsStaying ? "target" : "outgoing")} CA";
 }

@@ -1,16 +1,16 @@
 namespace EtcdHa;
 
-/// <summary>What one certificate says. No key material.</summary>
+/// <summary>The properties of one certificate. Contains no key material.</summary>
 public record EtcdCertificate
 {
     /// <summary>kubeadm's base name: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>,
     /// <c>apiserver-etcd-client</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The certificate file on the workstation, absolute.</summary>
+    /// <summary>The absolute path of the certificate file on the workstation.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The key file on the workstation, absolute; null when there is none.</summary>
+    /// <summary>The absolute path of the key file on the workstation; null if there is no key file.</summary>
     public string? KeyPath { get; init; }
 
     /// <summary>Subject, such as <c>CN=infra0</c>.</summary>
@@ -28,15 +28,15 @@ public record EtcdCertificate
     /// <summary>End of validity, UTC.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>Key algorithm; null when it is none that kubeadm makes.</summary>
+    /// <summary>The key algorithm; null if kubeadm does not support the algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
     /// <summary>SHA-256 fingerprint of the certificate in lower-case hex.</summary>
     public required string Sha256 { get; init; }
 
-    /// <summary>Whether it was made now or already right.</summary>
+    /// <summary>Whether the certificate was issued now or was already valid.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>kubeadm's base name.</summary>
+    /// <summary>Returns kubeadm's base name of the certificate.</summary>
     public override string ToString() => Name;
 }

@@ -2,20 +2,20 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace EtcdHa;
 
-/// <summary>The etcd certificate authority in the staging folder, <c>&lt;staging&gt;/pki/etcd/ca.crt</c> and <c>ca.key</c>.</summary>
+/// <summary>The etcd CA in the staging folder: <c>&lt;staging&gt;/pki/etcd/ca.crt</c> and <c>ca.key</c>.</summary>
 public sealed record EtcdCertificateAuthority : EtcdCertificate
 {
-    /// <summary>A certificate that is the staging folder's CA.</summary>
+    /// <summary>Creates the CA object from its certificate and staging folder.</summary>
     [SetsRequiredMembers]
     public EtcdCertificateAuthority(EtcdCertificate certificate, string stagingPath)
         : base(certificate) => StagingPath = stagingPath;
 
-    /// <summary>The staging folder, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The topology it was made for, when one was given: binds to the next cmdlet.</summary>
+    /// <summary>The topology that the CA was created for; null if none was given. Binds to the next cmdlet in the pipeline.</summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>False for an external CA whose key is not on the workstation.</summary>
+    /// <summary>Whether the CA key is on the workstation. False for an external CA.</summary>
     public bool HasKey => KeyPath is not null;
 }

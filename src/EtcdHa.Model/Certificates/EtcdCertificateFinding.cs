@@ -1,10 +1,10 @@
 namespace EtcdHa;
 
-/// <summary>One thing that is wrong with a certificate.</summary>
-/// <param name="State">What it is.</param>
-/// <param name="Text">The same in words, with what was found.</param>
+/// <summary>One problem with a certificate.</summary>
+/// <param name="State">The kind of problem.</param>
+/// <param name="Text">A description of the problem, with the values found.</param>
 public sealed record EtcdCertificateFinding(EtcdCertificateState State, string Text)
 {
-    /// <summary>The words.</summary>
+    /// <summary>Returns the description.</summary>
     public override string ToString() => Text;
 }

@@ -1,16 +1,17 @@
 namespace EtcdHa;
 
-/// <summary>A certificate that was renewed where it is used, and seen to work there. No key material.</summary>
+/// <summary>A certificate that was renewed on its host and verified there. Contains no key material.</summary>
 public sealed record EtcdCertificateRenewal : EtcdMemberResult
 {
-    /// <summary>The SSH target of the host it lies on.</summary>
+    /// <summary>The SSH target of the host that has the certificate.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>What it is for, as kubeadm names it: <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>,
-    /// <c>apiserver-etcd-client</c>.</summary>
+    /// <summary>
+    /// kubeadm's base name: <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c> or <c>apiserver-etcd-client</c>.
+    /// </summary>
     public required string Name { get; init; }
 
-    /// <summary>The file on the host, absolute.</summary>
+    /// <summary>The absolute path of the certificate file on the host.</summary>
     public required string Path { get; init; }
 
     /// <summary>Serial number in lower-case hex.</summary>
@@ -19,19 +20,23 @@ public sealed record EtcdCertificateRenewal : EtcdMemberResult
     /// <summary>End of validity, UTC.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>Serial number of the one before; null: there was none that could be read.</summary>
+    /// <summary>The serial number of the previous certificate; null if that certificate was missing or unreadable.</summary>
     public string? OldSerialNumber { get; init; }
 
-    /// <summary>When the one before ends, UTC; null: there was none that could be read.</summary>
+    /// <summary>When the previous certificate expires, in UTC; null if that certificate was missing or unreadable.</summary>
     public DateTimeOffset? OldNotAfter { get; init; }
 
-    /// <summary>Serial number of what the member serves now; null for a client's certificate, and where no etcd runs.</summary>
+    /// <summary>
+    /// The serial number of the certificate that the member now presents; null for a client certificate, or if etcd is not running.
+    /// </summary>
     public string? ServedSerialNumber { get; init; }
 
-    /// <summary>Created where there was none, Unchanged where it lay already, else Updated.</summary>
+    /// <summary>
+    /// Created if there was no previous certificate, Unchanged if the host already had this certificate, otherwise Updated.
+    /// </summary>
     public EtcdChange Status => OldSerialNumber is null ? EtcdChange.Created
         : OldSerialNumber == SerialNumber ? EtcdChange.Unchanged : EtcdChange.Updated;
 
-    /// <summary>Member, name and what was done.</summary>
+    /// <summary>Returns the member name, the certificate name and the status.</summary>
     public override string ToString() => $"{Member}: {Name}: {Status}";
 }

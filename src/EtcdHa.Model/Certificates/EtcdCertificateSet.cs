@@ -3,15 +3,15 @@ namespace EtcdHa;
 /// <summary>The four leaf certificates of one member in the staging folder.</summary>
 public sealed record EtcdCertificateSet : EtcdMemberResult
 {
-    /// <summary>The member's certificates directory, <c>&lt;staging&gt;/&lt;member&gt;/pki</c>, absolute.</summary>
+    /// <summary>The absolute path of the member's certificates directory, <c>&lt;staging&gt;/&lt;member&gt;/pki</c>.</summary>
     public required string Path { get; init; }
 
-    /// <summary>etcd/server, etcd/peer, etcd/healthcheck-client, apiserver-etcd-client.</summary>
+    /// <summary>The certificates: etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client.</summary>
     public required IReadOnlyList<EtcdCertificate> Certificates { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The earliest end of validity of the four.</summary>
+    /// <summary>The earliest expiry time of the four certificates.</summary>
     public DateTimeOffset NotAfter => Certificates.Min(c => c.NotAfter);
 
-    /// <summary>What was done: <see cref="EtcdChange.Unchanged"/> when all four were already right.</summary>
+    /// <summary>The change that was made; <see cref="EtcdChange.Unchanged"/> if all four certificates were already valid.</summary>
     public required EtcdChange Status { get; init; }
 }

@@ -6,12 +6,12 @@ public enum EtcdCertificateSource
     /// <summary>A file on a member's host.</summary>
     Host,
 
-    /// <summary>A file on a control plane's host, of those its API server uses for etcd.</summary>
+    /// <summary>A file on a control plane host that the API server uses to connect to etcd.</summary>
     ControlPlane,
 
-    /// <summary>A file of the staging folder on the workstation.</summary>
+    /// <summary>A file in the staging folder on the workstation.</summary>
     Staging,
 
-    /// <summary>What a member shows whoever connects.</summary>
+    /// <summary>The certificate that a member presents in the TLS handshake.</summary>
     Served,
 }

@@ -1,50 +1,53 @@
 namespace EtcdHa;
 
-/// <summary>How a certificate stands, the graver the later: of several findings the last one of this list is the state.</summary>
+/// <summary>The state of a certificate, in order of increasing severity. The most severe finding determines the state.</summary>
 public enum EtcdCertificateState
 {
-    /// <summary>As it should be.</summary>
+    /// <summary>The certificate has no problems.</summary>
     Ok,
 
-    /// <summary>The CA ends before the certificate does, and the certificate stops working with it.</summary>
+    /// <summary>The CA expires before the certificate, and the certificate stops working at that time.</summary>
     CaEndsFirst,
 
-    /// <summary>The CA's file trusts more than one CA, as while one is rotated.</summary>
+    /// <summary>The CA file contains more than one CA, as it does during a CA rotation.</summary>
     BundleLeftover,
 
-    /// <summary>Others than root can read the key, or write the certificate.</summary>
+    /// <summary>Users other than root can read the key or write to the certificate.</summary>
     WeakMode,
 
-    /// <summary>It ends soon.</summary>
+    /// <summary>The certificate expires soon.</summary>
     Expiring,
 
-    /// <summary>A peer certificate does not name an address from which its host reaches other members: they compare it.</summary>
+    /// <summary>
+    /// A peer certificate lacks a source address that its host uses to connect to other members. The other members check this address
+    /// against the SANs.
+    /// </summary>
     PeerSourceMissing,
 
-    /// <summary>The member shows another certificate than the one in its file.</summary>
+    /// <summary>The member presents a certificate that differs from the certificate file.</summary>
     ServedDiffers,
 
-    /// <summary>A name or address of the topology is missing in it.</summary>
+    /// <summary>The SANs lack a name or address that the topology requires.</summary>
     SanMissing,
 
-    /// <summary>Its validity has not begun.</summary>
+    /// <summary>The certificate is not valid yet.</summary>
     NotYetValid,
 
-    /// <summary>The key beside it is not there, cannot be read, or is another certificate's.</summary>
+    /// <summary>The private key is missing, is unreadable, or does not match the certificate.</summary>
     KeyMismatch,
 
-    /// <summary>It is not signed by the CA it is used with.</summary>
+    /// <summary>The certificate is not signed by the CA that it is used with.</summary>
     WrongCa,
 
-    /// <summary>Its validity is over.</summary>
+    /// <summary>The certificate has expired.</summary>
     Expired,
 
-    /// <summary>The member does not answer where it should show one.</summary>
+    /// <summary>The member does not respond on the port where it should present the certificate.</summary>
     NotServed,
 
-    /// <summary>What is there is no certificate.</summary>
+    /// <summary>The file does not contain a readable certificate.</summary>
     Unreadable,
 
-    /// <summary>There is no such file.</summary>
+    /// <summary>The certificate file does not exist.</summary>
     Missing,
 }

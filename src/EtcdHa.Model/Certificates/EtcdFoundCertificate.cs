@@ -1,47 +1,57 @@
 namespace EtcdHa;
 
-/// <summary>One certificate of a cluster where it was found: in a file, or as a member serves it. No key material.</summary>
+/// <summary>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</summary>
 public sealed record EtcdFoundCertificate
 {
-    // A week leaves no time for a maintenance window.
+    // Expiry within a week is an error, because there is no time left to schedule a maintenance window.
     private const int FewDays = 7;
 
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The member it is of; null for the staging folder's CA and on a control plane's host.</summary>
+    /// <summary>
+    /// The member that the certificate belongs to; null for the CA in the staging folder and for files on a control plane host.
+    /// </summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>Where it was found.</summary>
+    /// <summary>Where the certificate was found.</summary>
     public required EtcdCertificateSource Source { get; init; }
 
-    /// <summary>The SSH target that was looked at, or that a member was reached through; null: the workstation.</summary>
+    /// <summary>The SSH target that was inspected or used to reach the member; null for the workstation.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>What it is for, as kubeadm names it: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>,
-    /// <c>apiserver-etcd-client</c>.</summary>
+    /// <summary>
+    /// kubeadm's base name: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c> or
+    /// <c>apiserver-etcd-client</c>.
+    /// </summary>
     public required string Name { get; init; }
 
-    /// <summary>The file, absolute; of one that is served the URL, such as <c>https://10.0.0.6:2379</c>.</summary>
+    /// <summary>
+    /// The absolute path of the file. For a certificate from a TLS handshake, the URL, such as <c>https://10.0.0.6:2379</c>.
+    /// </summary>
     public required string Path { get; init; }
 
-    /// <summary>Subject, such as <c>CN=infra0</c>; null when no certificate could be read, as with all that one says.</summary>
+    /// <summary>
+    /// The subject, such as <c>CN=infra0</c>. If no certificate could be read, this and all other certificate fields are null.
+    /// </summary>
     public string? Subject { get; init; }
 
-    /// <summary>Who signed it, by name.</summary>
+    /// <summary>The name of the issuer.</summary>
     public string? Issuer { get; init; }
 
-    /// <summary>SHA-256 fingerprint of the CA's certificate it chains to, in lower-case hex; null when it does not, or no CA was
-    /// seen.</summary>
+    /// <summary>
+    /// The SHA-256 fingerprint of the CA that the certificate chains to, in lower-case hex; null if chain validation failed or no CA was
+    /// found.
+    /// </summary>
     public string? AuthoritySha256 { get; init; }
 
     /// <summary>Serial number in lower-case hex.</summary>
     public string? SerialNumber { get; init; }
 
-    /// <summary>Serial number of the certificate that the member shows in this one's place; null when it was not seen.</summary>
+    /// <summary>The serial number of the corresponding certificate that the member presents over TLS; null if unknown.</summary>
     public string? ServedSerialNumber { get; init; }
 
     /// <summary>Start of validity, UTC.</summary>
@@ -50,11 +60,13 @@ public sealed record EtcdFoundCertificate
     /// <summary>End of validity, UTC.</summary>
     public DateTimeOffset? NotAfter { get; init; }
 
-    /// <summary>Whole days until it ends, negative when it has ended. Null, which PowerShell counts as less than any number: not
-    /// known.</summary>
+    /// <summary>
+    /// The number of full days until the certificate expires; negative if it has expired. Null if unknown; PowerShell treats null as less
+    /// than any number.
+    /// </summary>
     public int? DaysLeft { get; init; }
 
-    /// <summary>Key algorithm; null when it is none that kubeadm makes.</summary>
+    /// <summary>The key algorithm; null if kubeadm does not support the algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
     /// <summary>Subject alternative names in the certificate's order, DNS names and IP addresses.</summary>
@@ -66,10 +78,12 @@ public sealed record EtcdFoundCertificate
     /// <summary>SHA-256 fingerprint in lower-case hex.</summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>How many certificates the file holds: an intermediate may follow a leaf, and a new CA an old one.</summary>
+    /// <summary>
+    /// The number of certificates in the file. An intermediate CA can follow a leaf certificate, and a new CA can follow an old CA.
+    /// </summary>
     public int CertificateCount { get; init; }
 
-    /// <summary>True when the key beside it is its own; null where that was not looked at or cannot be told.</summary>
+    /// <summary>Whether the private key matches the certificate; null if the key was not checked or the result is unknown.</summary>
     public bool? HasItsKey { get; init; }
 
     /// <summary>Owner and group of the file on its host, <c>root:root</c>.</summary>
@@ -78,14 +92,16 @@ public sealed record EtcdFoundCertificate
     /// <summary>Mode of the file on its host in octal, <c>0644</c>.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>Everything that is wrong with it; empty when it is as it should be.</summary>
+    /// <summary>All problems with the certificate; empty if there are none.</summary>
     public IReadOnlyList<EtcdCertificateFinding> Findings { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdCertificateFinding>();
 
-    /// <summary>The gravest finding.</summary>
+    /// <summary>The most severe finding.</summary>
     public EtcdCertificateState State => Findings.Count == 0 ? EtcdCertificateState.Ok : Findings.Max(f => f.State);
 
-    /// <summary>Error for what does not work, or stops working within 7 days; Warning for what will, or could do harm.</summary>
+    /// <summary>
+    /// Error if the certificate does not work or expires within 7 days. Warning if it will stop working later or poses a risk.
+    /// </summary>
     public EtcdCheckSeverity Severity => State switch
     {
         EtcdCertificateState.Ok => EtcdCheckSeverity.Passed,
@@ -93,6 +109,6 @@ public sealed record EtcdFoundCertificate
         _ => DaysLeft < FewDays ? EtcdCheckSeverity.Error : EtcdCheckSeverity.Warning,
     };
 
-    /// <summary>Where it is, its name, and what is wrong with it.</summary>
+    /// <summary>Returns the path followed by the findings, or by the certificate name if there are no findings.</summary>
     public override string ToString() => $"{Path}: {(Findings.Count == 0 ? Name : string.Join("; ", Findings))}";
 }

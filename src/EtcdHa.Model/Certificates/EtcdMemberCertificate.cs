@@ -2,24 +2,26 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace EtcdHa;
 
-/// <summary>One certificate of a member that was signed elsewhere and imported, while others of the member are still missing. When all four
-/// are there, an <see cref="EtcdCertificateSet"/> comes in its place.</summary>
+/// <summary>
+/// An imported, externally signed certificate of a member that still lacks other certificates. When the member has all four certificates,
+/// the import returns an <see cref="EtcdCertificateSet"/> instead.
+/// </summary>
 public sealed record EtcdMemberCertificate : EtcdCertificate
 {
-    /// <summary>A certificate, and whose it is.</summary>
+    /// <summary>Creates the result from a certificate and the member that it belongs to.</summary>
     [SetsRequiredMembers]
     public EtcdMemberCertificate(EtcdCertificate certificate, EtcdTopology topology, EtcdMember member, string stagingPath)
         : base(certificate) => (Topology, Member, StagingPath) = (topology, member, stagingPath);
 
-    /// <summary>The whole topology: binds to the next cmdlet.</summary>
+    /// <summary>The topology of the cluster. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The member: binds to the next cmdlet.</summary>
+    /// <summary>The member that the certificate belongs to. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdMember Member { get; init; }
 
-    /// <summary>The staging folder, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>Member and base name.</summary>
+    /// <summary>Returns the member name and kubeadm's base name of the certificate.</summary>
     public override string ToString() => $"{Member.Name} {Name}";
 }

@@ -1,21 +1,25 @@
 namespace EtcdHa;
 
-/// <summary>Whose member's data a data directory on a host holds.</summary>
+/// <summary>The member or cluster that a data directory on a host belongs to.</summary>
 public enum EtcdDataOwner
 {
-    /// <summary>Nobody's: there is no directory, or no member in it.</summary>
+    /// <summary>The directory does not exist or contains no member data.</summary>
     None,
 
-    /// <summary>The member's own: cluster and member ID are those the topology founds.</summary>
+    /// <summary>The data belongs to this member: the cluster ID and member ID match the IDs computed from the topology.</summary>
     ThisMember,
 
-    /// <summary>The topology's cluster, but not the ID this member was founded with: a member added later, or another member's
-    /// data.</summary>
+    /// <summary>
+    /// The data belongs to this cluster, but the member ID is not this member's bootstrap ID. Either the member was added later, or the
+    /// data belongs to another member.
+    /// </summary>
     ThisCluster,
 
-    /// <summary>A cluster the topology does not found.</summary>
+    /// <summary>The data belongs to a different cluster than the topology describes.</summary>
     AnotherCluster,
 
-    /// <summary>It cannot be told: the write-ahead log is unreadable, or the topology's token is still to be made.</summary>
+    /// <summary>
+    /// The owner is unknown: the write-ahead log is unreadable, or the topology's initial-cluster-token has not been generated yet.
+    /// </summary>
     Unknown,
 }

@@ -1,14 +1,14 @@
 namespace EtcdHa;
 
-/// <summary>Whether a member serves, as far as can be told.</summary>
+/// <summary>Whether a member serves client requests.</summary>
 public enum EtcdMemberService
 {
-    /// <summary>It could not be asked: it may serve, or not.</summary>
+    /// <summary>The member could not be queried, so it may or may not be healthy.</summary>
     Unknown,
 
-    /// <summary>It answers linearizable reads: it has the quorum behind it.</summary>
+    /// <summary>The member answers linearizable reads, which shows that it has quorum.</summary>
     Serving,
 
-    /// <summary>It surely does not: no etcd runs, or it answers that it has no leader.</summary>
+    /// <summary>The member is known to be unhealthy: etcd is not running, or it reports that it has no leader.</summary>
     NotServing,
 }

@@ -2,60 +2,61 @@ using System.Globalization;
 
 namespace EtcdHa;
 
-/// <summary>A running cluster as it is: who votes, who serves, and what one more loss would mean.</summary>
+/// <summary>The quorum status of a running cluster: its voters, their health, and its fault tolerance.</summary>
 public sealed record EtcdQuorum
 {
-    /// <summary>The topology that was asked for.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The cluster's ID in lower-case hex; null when nobody told.</summary>
+    /// <summary>The cluster ID in lower-case hex; null if no member reported it.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>Its members by its own list; the topology's where nobody told.</summary>
+    /// <summary>The members in the cluster's member list, or the members of the topology if the list could not be read.</summary>
     public required IReadOnlyList<EtcdQuorumMember> Members { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>True when the members come from the cluster's own list.</summary>
+    /// <summary>Whether <see cref="Members"/> comes from the cluster's member list.</summary>
     public required bool IsListKnown { get; init; }
 
-    /// <summary>How many vote.</summary>
+    /// <summary>The number of voting members.</summary>
     public int Voters => Members.Count(m => !m.IsLearner);
 
-    /// <summary>How many of these serve.</summary>
+    /// <summary>The number of healthy voting members.</summary>
     public int Serving => Count(EtcdMemberService.Serving);
 
-    /// <summary>How many of these could not be asked.</summary>
+    /// <summary>The number of voting members that could not be queried.</summary>
     public int Unknown => Count(EtcdMemberService.Unknown);
 
-    /// <summary>How many must serve for the cluster to answer: more than half of those that vote.</summary>
+    /// <summary>The number of healthy voting members that the cluster needs: a majority.</summary>
     public int Quorum => (Voters / 2) + 1;
 
-    /// <summary>True: the cluster answers. False: it surely does not. Null: it could not be told.</summary>
+    /// <summary>Whether the cluster has quorum; null if unknown.</summary>
     public bool? HasQuorum => Serving > 0 ? true : Serving + Unknown < Quorum ? false : null;
 
-    /// <summary>How many more members may fail before the cluster stops answering; members that could not be asked count as
-    /// failed.</summary>
+    /// <summary>
+    /// How many more members can fail before the cluster loses quorum. Members that could not be queried count as failed.
+    /// </summary>
     public int SpareFailures => Math.Max(0, Serving - Quorum);
 
-    /// <summary>The leader's name; null when there is none, or nobody told.</summary>
+    /// <summary>The name of the leader; null if there is no leader or no member reported one.</summary>
     public string? Leader => Members.FirstOrDefault(m => m.IsLeader)?.Name;
 
-    /// <summary>Why the cluster is not right, in words; empty when every member serves and agrees.</summary>
+    /// <summary>Descriptions of the cluster's problems; empty if all members are healthy and agree with each other.</summary>
     public IReadOnlyList<string> Problems { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>What it means in one sentence.</summary>
+    /// <summary>The quorum status in one sentence.</summary>
     public string Summary
-        => string.Create(CultureInfo.InvariantCulture, $"{Serving} of {Voters} serve, quorum {Quorum}: ") + (HasQuorum switch
+        => string.Create(CultureInfo.InvariantCulture, $"{Serving} of {Voters} healthy, quorum {Quorum}: ") + (HasQuorum switch
         {
-            true when SpareFailures > 0 => string.Create(CultureInfo.InvariantCulture, $"{SpareFailures} more may fail"),
-            true => "ONE MORE LOSS STOPS THE CLUSTER",
-            false => "THE QUORUM IS LOST",
-            null => "whether it answers could not be told",
+            true when SpareFailures > 0 => string.Create(CultureInfo.InvariantCulture, $"{SpareFailures} more can fail"),
+            true => "ONE MORE FAILURE STOPS THE CLUSTER",
+            false => "QUORUM IS LOST",
+            null => "the quorum state is unknown",
         });
 
-    /// <summary>The summary.</summary>
+    /// <summary>Returns the summary.</summary>
     public override string ToString() => Summary;
 
     private int Count(EtcdMemberService service) => Members.Count(m => !m.IsLearner && m.Service == service);

@@ -1,48 +1,50 @@
 namespace EtcdHa;
 
-/// <summary>Whether a step may be taken on a running cluster, with the arithmetic behind it.</summary>
+/// <summary>
+/// The quorum guard's decision on whether an action on a running cluster is safe, with the member counts behind the decision.
+/// </summary>
 public sealed record EtcdQuorumDecision
 {
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The members it is about; none for <see cref="EtcdQuorumStep.Add"/>.</summary>
+    /// <summary>The members that the action affects; empty for <see cref="EtcdQuorumStep.Add"/>.</summary>
     public required IReadOnlyList<EtcdMember> Member { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>What is to be done.</summary>
+    /// <summary>The action that was evaluated.</summary>
     public required EtcdQuorumStep Step { get; init; }
 
-    /// <summary>Whether it may be.</summary>
+    /// <summary>Whether the action is allowed.</summary>
     public required EtcdQuorumVerdict Verdict { get; init; }
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the verdict.</summary>
     public required EtcdQuorumReason Reason { get; init; }
 
-    /// <summary>Voting members of the running cluster, by its own list.</summary>
+    /// <summary>The number of voting members in the cluster's member list.</summary>
     public required int Voters { get; init; }
 
-    /// <summary>Those that serve now.</summary>
+    /// <summary>The number of voting members that are healthy now.</summary>
     public required int Serving { get; init; }
 
-    /// <summary>Those that surely serve while or after it is done.</summary>
+    /// <summary>The number of voting members that are certain to stay healthy during or after the action.</summary>
     public required int Staying { get; init; }
 
-    /// <summary>How many must serve then.</summary>
+    /// <summary>The number of healthy voting members required during or after the action.</summary>
     public required int Quorum { get; init; }
 
-    /// <summary>The reason in one sentence, with the numbers.</summary>
+    /// <summary>The reason in one sentence, including the member counts.</summary>
     public required string Text { get; init; }
 
-    /// <summary>What to do about it; empty where it may be done.</summary>
+    /// <summary>The recommended action; empty if the action is allowed.</summary>
     public string Remedy { get; init; } = "";
 
-    /// <summary>True when the cluster goes on answering, or does not answer anyway.</summary>
+    /// <summary>Whether the action is harmless to quorum: the cluster keeps quorum, or has no quorum to lose.</summary>
     public bool KeepsQuorum
         => Staying >= Quorum || Reason is EtcdQuorumReason.NothingRuns or EtcdQuorumReason.DoesNotVote or EtcdQuorumReason.QuorumIsLost;
 
-    /// <summary>True when it may be done now.</summary>
+    /// <summary>Whether the action is allowed now.</summary>
     public bool IsAllowed => Verdict == EtcdQuorumVerdict.Go;
 
-    /// <summary>Verdict and reason.</summary>
+    /// <summary>Returns the verdict and the reason.</summary>
     public override string ToString() => $"{Verdict}: {Text}";
 }

@@ -1,35 +1,35 @@
 namespace EtcdHa;
 
-/// <summary>A member of a running cluster, by the cluster's own list, and how it is.</summary>
+/// <summary>An entry in the member list of a running cluster, with the member's health.</summary>
 public sealed record EtcdQuorumMember
 {
-    /// <summary>Its name; its ID where it has never started.</summary>
+    /// <summary>The member name, or the member ID if the member has never started.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Member ID in lower-case hex; null when nobody told.</summary>
+    /// <summary>The member ID in lower-case hex; null if no member reported it.</summary>
     public string? Id { get; init; }
 
-    /// <summary>The topology's member it is; null: the topology does not have it.</summary>
+    /// <summary>The matching member of the topology; null if the member is not in the topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>Where its peers reach it.</summary>
+    /// <summary>The member's peer URLs.</summary>
     public IReadOnlyList<string> PeerUrls { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>True while it does not vote.</summary>
+    /// <summary>Whether the member is a learner.</summary>
     public bool IsLearner { get; init; }
 
-    /// <summary>True when it leads.</summary>
+    /// <summary>Whether the member is the leader.</summary>
     public bool IsLeader { get; init; }
 
-    /// <summary>Whether it serves.</summary>
+    /// <summary>Whether the member serves client requests.</summary>
     public required EtcdMemberService Service { get; init; }
 
-    /// <summary>Why it does not serve, or is unknown; empty when it serves.</summary>
+    /// <summary>Why the member is unhealthy or its health is unknown; empty if it is healthy.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The row of its health check; null when it could not be asked at all.</summary>
+    /// <summary>The result of the member's health check; null if the member could not be queried.</summary>
     public EtcdEndpointHealth? Health { get; init; }
 
-    /// <summary>Name and state.</summary>
+    /// <summary>Returns the member name and its health.</summary>
     public override string ToString() => $"{Name}: {Service}";
 }

@@ -1,44 +1,46 @@
 namespace EtcdHa;
 
-/// <summary>Why a step may be taken, or not.</summary>
+/// <summary>The reason why the quorum guard allows or denies an action.</summary>
 public enum EtcdQuorumReason
 {
-    /// <summary>Enough other members serve.</summary>
+    /// <summary>Enough other members are healthy.</summary>
     OthersServe,
 
-    /// <summary>No etcd runs on any host: there is nothing to disturb.</summary>
+    /// <summary>etcd is not running on any host, so the action disrupts nothing.</summary>
     NothingRuns,
 
-    /// <summary>It does not vote: a learner, or no member of the cluster.</summary>
+    /// <summary>The member does not vote: it is a learner or is not in the cluster.</summary>
     DoesNotVote,
 
-    /// <summary>The quorum is lost already; the step can only help.</summary>
+    /// <summary>Quorum is already lost, so the action cannot make things worse.</summary>
     QuorumIsLost,
 
-    /// <summary>Too few other members would serve.</summary>
+    /// <summary>Too few other members would be healthy.</summary>
     TooFewOthers,
 
-    /// <summary>Who the members are could not be learned from any of them.</summary>
+    /// <summary>No member returned the member list.</summary>
     MembersUnknown,
 
-    /// <summary>Some members could not be asked, and they may be needed.</summary>
+    /// <summary>Some members could not be queried, and quorum may depend on them.</summary>
     StateUnknown,
 
     /// <summary>The members do not agree on a leader and its term.</summary>
     NoSteadyLeader,
 
-    /// <summary>The cluster has not been right for long enough.</summary>
+    /// <summary>The cluster has not been healthy for long enough.</summary>
     NotSteady,
 
-    /// <summary>The kubelet of the host does not run, so that etcd would neither end nor start.</summary>
+    /// <summary>The kubelet is not running on the host, so etcd would not stop or start.</summary>
     KubeletDown,
 
-    /// <summary>More than one etcd runs on the host.</summary>
+    /// <summary>More than one etcd process is running on the host.</summary>
     SeveralEtcds,
 
     /// <summary>A member's data is corrupt (alarm CORRUPT).</summary>
     DataCorrupt,
 
-    /// <summary>A member must not start as its host is now, for example because its manifest has --force-new-cluster.</summary>
+    /// <summary>
+    /// Starting a member with its current host configuration is unsafe, for example because its manifest has --force-new-cluster.
+    /// </summary>
     UnsafeNextStart,
 }

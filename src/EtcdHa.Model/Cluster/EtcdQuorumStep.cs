@@ -1,23 +1,25 @@
 namespace EtcdHa;
 
-/// <summary>What is to be done to a member, as far as the quorum is concerned.</summary>
+/// <summary>An action on a member that can affect quorum.</summary>
 public enum EtcdQuorumStep
 {
-    /// <summary>It restarts: away for a moment, then back.</summary>
+    /// <summary>Restart the member. It is briefly unavailable.</summary>
     Restart,
 
-    /// <summary>It ends and stays away; the cluster goes on counting it.</summary>
+    /// <summary>Stop the member. It still counts toward the cluster size.</summary>
     Stop,
 
-    /// <summary>A member is added; as a learner first, too.</summary>
+    /// <summary>Add a member, either directly or as a learner first.</summary>
     Add,
 
-    /// <summary>It leaves the cluster, which then counts one less.</summary>
+    /// <summary>Remove the member, which reduces the cluster size by one.</summary>
     Remove,
 
-    /// <summary>A learner that keeps up gets a vote.</summary>
+    /// <summary>Promote a learner that has caught up to a voting member.</summary>
     Promote,
 
-    /// <summary>Its database is defragmented: it answers nobody meanwhile. All others must serve.</summary>
+    /// <summary>
+    /// Defragment the member's database. The member is unavailable during defragmentation, and all other members must be healthy.
+    /// </summary>
     Defragment,
 }

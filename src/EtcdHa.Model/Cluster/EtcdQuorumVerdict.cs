@@ -1,14 +1,14 @@
 namespace EtcdHa;
 
-/// <summary>Whether a step may be taken now.</summary>
+/// <summary>The quorum guard's verdict on an action.</summary>
 public enum EtcdQuorumVerdict
 {
-    /// <summary>It may.</summary>
+    /// <summary>The action is allowed.</summary>
     Go,
 
-    /// <summary>Not yet: what keeps it may pass by itself.</summary>
+    /// <summary>The action is not allowed yet, but the blocking condition may be temporary.</summary>
     Wait,
 
-    /// <summary>It may not, and waiting does not help.</summary>
+    /// <summary>The action is denied, and waiting will not help.</summary>
     No,
 }

@@ -1,16 +1,18 @@
 namespace EtcdHa;
 
-/// <summary>The files a control plane's API server needs to reach etcd, on its host. It names no <c>Member</c>: piped into the next cmdlet
-/// it means the whole cluster.</summary>
+/// <summary>
+/// The files on a control plane host that the API server needs to connect to etcd. This type has no <c>Member</c> property, so piping it to
+/// another cmdlet selects the whole cluster.
+/// </summary>
 public sealed record EtcdClientFiles
 {
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The member whose set the client certificate is of. Every member's is as good.</summary>
+    /// <summary>The member whose certificate set supplied the client certificate. The certificate of any member works.</summary>
     public required EtcdMember CertificateOf { get; init; }
 
     /// <summary>The SSH target the files were copied to.</summary>
@@ -22,21 +24,21 @@ public sealed record EtcdClientFiles
     /// <summary>The client certificate on the host: <c>etcd.external.certFile</c>.</summary>
     public required string CertFile { get; init; }
 
-    /// <summary>Its key on the host: <c>etcd.external.keyFile</c>.</summary>
+    /// <summary>The client key on the host: <c>etcd.external.keyFile</c>.</summary>
     public required string KeyFile { get; init; }
 
-    /// <summary>End of validity of the client certificate.</summary>
+    /// <summary>When the client certificate expires.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>What the steps together did.</summary>
+    /// <summary>The combined result of all steps.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>Every step, in the order it was taken.</summary>
+    /// <summary>All steps, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>How many steps changed something.</summary>
     public int Changed => Steps.Count(s => s.Change != EtcdChange.Unchanged);
 
-    /// <summary>Time from connecting to the last answer.</summary>
+    /// <summary>The time from connecting to the host until its last response.</summary>
     public required TimeSpan Duration { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace EtcdHa;
 
-/// <summary>As whom etcd is asked.</summary>
+/// <summary>The client certificate that is used to connect to etcd.</summary>
 public enum EtcdClientIdentity
 {
-    /// <summary><c>kube-etcd-healthcheck-client</c>, the client of the members' own probes.</summary>
+    /// <summary><c>kube-etcd-healthcheck-client</c>, which the members' health probes use.</summary>
     Healthcheck,
 
-    /// <summary><c>kube-apiserver-etcd-client</c>, the API servers' client.</summary>
+    /// <summary><c>kube-apiserver-etcd-client</c>, which the API servers use.</summary>
     ApiServer,
 }

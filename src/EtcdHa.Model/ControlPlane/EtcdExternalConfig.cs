@@ -1,12 +1,12 @@
 namespace EtcdHa;
 
-/// <summary>The part of a control plane's kubeadm configuration that names this etcd, <c>etcd.external</c>.</summary>
+/// <summary>The <c>etcd.external</c> section of a kubeadm configuration, which points a control plane to this cluster.</summary>
 public sealed record EtcdExternalConfig
 {
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The file it was written to, absolute; null when none was asked for.</summary>
+    /// <summary>The absolute path of the output file; null if no file was requested.</summary>
     public string? Path { get; init; }
 
     /// <summary>kubeadm API version, such as <c>v1beta4</c>.</summary>
@@ -27,6 +27,6 @@ public sealed record EtcdExternalConfig
     /// <summary>The document's text.</summary>
     public required string Content { get; init; }
 
-    /// <summary>Whether the file was written or already the same; null when none was asked for.</summary>
+    /// <summary>Whether the file was written or was already up to date; null if no file was requested.</summary>
     public EtcdChange? Status { get; init; }
 }

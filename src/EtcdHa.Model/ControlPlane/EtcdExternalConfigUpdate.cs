@@ -1,36 +1,38 @@
 namespace EtcdHa;
 
-/// <summary>A control plane that was told where etcd's members are, and seen to use them. It names no <c>Member</c>: piped into the next
-/// cmdlet it means the whole cluster.</summary>
+/// <summary>
+/// The result of updating and verifying the etcd endpoints of a control plane. This type has no <c>Member</c> property, so piping it to
+/// another cmdlet selects the whole cluster.
+/// </summary>
 public sealed record EtcdExternalConfigUpdate
 {
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The SSH target that was worked on.</summary>
+    /// <summary>The SSH target of the control plane host.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>Who was told.</summary>
+    /// <summary>The configuration that was updated.</summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>The endpoints it had.</summary>
+    /// <summary>The endpoints before the update.</summary>
     public required IReadOnlyList<string> OldEndpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The endpoints it has.</summary>
+    /// <summary>The endpoints after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>What the steps together did.</summary>
+    /// <summary>The combined result of all steps.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>Every step, in the order it was taken.</summary>
+    /// <summary>All steps, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>Time from connecting to the last answer.</summary>
+    /// <summary>The time from connecting to the host until its last response.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Host and what was done.</summary>
+    /// <summary>Returns the host, the source and the status.</summary>
     public override string ToString() => $"{HostName}: {Source}: {Status}";
 }

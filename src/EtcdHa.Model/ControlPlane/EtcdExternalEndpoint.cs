@@ -1,27 +1,29 @@
 namespace EtcdHa;
 
-/// <summary>One endpoint of etcd that a control plane was told of, or should be. It names no <c>Member</c>: piped into the next cmdlet it
-/// means the whole cluster.</summary>
+/// <summary>
+/// An etcd endpoint that is in a control plane's configuration or is missing from it. This type has no <c>Member</c> property, so piping it
+/// to another cmdlet selects the whole cluster.
+/// </summary>
 public sealed record EtcdExternalEndpoint
 {
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The SSH target that was looked at; null: a file on the workstation.</summary>
+    /// <summary>The SSH target that was inspected; null for a file on the workstation.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>Who was told.</summary>
+    /// <summary>The configuration that was checked.</summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>The URL as it was found; of one that is missing, as it should be.</summary>
+    /// <summary>The configured URL, or the expected URL if the endpoint is missing.</summary>
     public required string Endpoint { get; init; }
 
-    /// <summary>Whose endpoint it is; null: none of the topology's members.</summary>
+    /// <summary>The member that the endpoint belongs to; null if it matches no member of the topology.</summary>
     public EtcdMember? EndpointOf { get; init; }
 
-    /// <summary>Whether it is right.</summary>
+    /// <summary>Whether the endpoint matches the topology.</summary>
     public EtcdExternalState State { get; init; }
 
-    /// <summary>Endpoint and state.</summary>
+    /// <summary>Returns the endpoint and its state.</summary>
     public override string ToString() => $"{Endpoint}: {State}";
 }

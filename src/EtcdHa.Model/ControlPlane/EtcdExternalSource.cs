@@ -1,14 +1,16 @@
 namespace EtcdHa;
 
-/// <summary>Who of a control plane was told where etcd is.</summary>
+/// <summary>A place where a control plane's etcd endpoints are configured.</summary>
 public enum EtcdExternalSource
 {
-    /// <summary>The API server's static pod, by its manifest.</summary>
+    /// <summary>The static pod manifest of the API server.</summary>
     Manifest,
 
-    /// <summary>An API server that runs, and was started with other endpoints than the manifest has now.</summary>
+    /// <summary>A running API server that was started with different endpoints than its manifest now has.</summary>
     Process,
 
-    /// <summary>kubeadm's ClusterConfiguration, by which control planes that join or are upgraded get their manifest.</summary>
+    /// <summary>
+    /// kubeadm's ClusterConfiguration, from which kubeadm generates the manifest when a control plane node joins or is upgraded.
+    /// </summary>
     KubeadmConfig,
 }

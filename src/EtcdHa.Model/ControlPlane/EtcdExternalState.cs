@@ -1,20 +1,20 @@
 namespace EtcdHa;
 
-/// <summary>What is wrong with an endpoint of etcd that a control plane was told of.</summary>
+/// <summary>The result of checking an etcd endpoint in a control plane's configuration.</summary>
 public enum EtcdExternalState
 {
-    /// <summary>It is a member's.</summary>
+    /// <summary>The endpoint is the client URL of a member.</summary>
     Ok,
 
-    /// <summary>A member that is not named.</summary>
+    /// <summary>The client URL of a member is missing from the configuration.</summary>
     Missing,
 
-    /// <summary>A member's host with another port than the one for clients.</summary>
+    /// <summary>The endpoint has a member's host but not its client port.</summary>
     WrongPort,
 
-    /// <summary>A member's, without TLS.</summary>
+    /// <summary>The endpoint points to a member but does not use TLS.</summary>
     NotHttps,
 
-    /// <summary>No member of the topology is there: it has left, or belongs to another cluster.</summary>
+    /// <summary>The endpoint matches no member of the topology. The member was removed or belongs to another cluster.</summary>
     NotMember,
 }

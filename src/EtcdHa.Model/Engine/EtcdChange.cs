@@ -1,23 +1,23 @@
 namespace EtcdHa;
 
-/// <summary>What a step did, or found.</summary>
+/// <summary>The kind of change that a step made.</summary>
 public enum EtcdChange
 {
-    /// <summary>Everything was already as wanted; nothing was written.</summary>
+    /// <summary>The target was already in the desired state. Nothing was written.</summary>
     Unchanged,
 
-    /// <summary>It was not there and has been made.</summary>
+    /// <summary>The target did not exist and was created.</summary>
     Created,
 
-    /// <summary>It was there, differed, and has been replaced.</summary>
+    /// <summary>The target differed from the desired state and was replaced.</summary>
     Updated,
 
-    /// <summary>It was there and has been removed.</summary>
+    /// <summary>The target was removed.</summary>
     Removed,
 
-    /// <summary>It was there and has been renamed, with a time stamp, to lie beside its place: nothing of it is lost.</summary>
+    /// <summary>The target was renamed with a timestamp in the same directory. Nothing was deleted.</summary>
     MovedAside,
 
-    /// <summary>A unit was restarted.</summary>
+    /// <summary>A systemd unit was restarted.</summary>
     Restarted,
 }

@@ -1,15 +1,17 @@
 namespace EtcdHa;
 
-/// <summary>What a step returns for one member. <see cref="Topology"/>, <see cref="Member"/> and <see cref="StagingPath"/> carry the names
-/// of the parameters of every cmdlet, so that each result binds to the next one.</summary>
+/// <summary>
+/// The result of a step for one member. <see cref="Topology"/>, <see cref="Member"/> and <see cref="StagingPath"/> have the same names as
+/// the cmdlet parameters, so every result can be piped to the next cmdlet.
+/// </summary>
 public abstract record EtcdMemberResult
 {
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>The member this result is about.</summary>
     public required EtcdMember Member { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute; null for a step that needs none.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Null if the step needs no staging folder.</summary>
     public string? StagingPath { get; init; }
 }

@@ -1,7 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no
-/// secret. The error of a failed run has it in <see cref="EtcdHaException.Operation"/>.</summary>
+/// <summary>
+/// The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no
+/// secrets. After a failure, it is available in <see cref="EtcdHaException.Operation"/>.
+/// </summary>
 public sealed record EtcdOperation
 {
     /// <summary>Identifies the run in the journals (Get-EtcdRun).</summary>
@@ -10,13 +12,13 @@ public sealed record EtcdOperation
     /// <summary>The cmdlet that ran.</summary>
     public required string Command { get; init; }
 
-    /// <summary>The topology after the run: binds to the next cmdlet.</summary>
+    /// <summary>The topology after the run. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder, as an absolute path: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>How the run ended. Partial means that it reached its end, but without a host or with another error.</summary>
+    /// <summary>The outcome of the run. Partial means that the run finished, but skipped a host or had another error.</summary>
     public required EtcdRunOutcome Outcome { get; init; }
 
     /// <summary>The phases of the plan, in order. Empty if there was nothing to do, or if the run was refused before it had a
@@ -38,7 +40,7 @@ public sealed record EtcdOperation
     /// <summary>How long the command took, including the confirmation.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary><c>Restore-EtcdCluster on prod: Completed</c></summary>
+    /// <summary>Returns a summary, such as <c>Restore-EtcdCluster on prod: Completed</c>.</summary>
     public override string ToString() => $"{Command} on {Topology}: {Outcome}";
 }
 
@@ -51,6 +53,6 @@ public sealed record EtcdOperationError(string ErrorId, string Message, string R
     /// <summary>The <see cref="ErrorId"/> of an exception that is not an <see cref="EtcdHaException"/>.</summary>
     public const string Unexpected = "UnexpectedError";
 
-    /// <summary>The message.</summary>
+    /// <summary>Returns the message.</summary>
     public override string ToString() => Message;
 }

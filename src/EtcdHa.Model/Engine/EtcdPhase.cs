@@ -12,29 +12,29 @@ public sealed record EtcdPhase
     /// <summary>The changes that were planned. Empty for a phase that only verifies.</summary>
     public required IReadOnlyList<EtcdPhaseChange> Changes { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>True if the operation cannot be rolled back once this phase has started.</summary>
+    /// <summary>Whether the operation can no longer be rolled back once this phase has started.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
-    /// <summary>What became of the phase.</summary>
+    /// <summary>The outcome of the phase.</summary>
     public EtcdPhaseOutcome Outcome { get; init; }
 
     /// <summary>How long the phase took; zero if it did not start.</summary>
     public TimeSpan Duration { get; init; }
 
-    /// <summary><c>swap-data: Completed</c></summary>
+    /// <summary>Returns the ID and the outcome, such as <c>swap-data: Completed</c>.</summary>
     public override string ToString() => $"{Id}: {Outcome}";
 }
 
 /// <summary>One planned change of an <see cref="EtcdPhase"/>.</summary>
 /// <param name="Target">A member's name, a control plane host, <c>cluster</c> or <c>workstation</c>.</param>
-/// <param name="Action">What is done there, such as <c>restart etcd</c>.</param>
+/// <param name="Action">The action on the target, such as <c>restart etcd</c>.</param>
 public sealed record EtcdPhaseChange(string Target, string Action)
 {
-    /// <summary><c>infra0: restart etcd</c></summary>
+    /// <summary>Returns the target and the action, such as <c>infra0: restart etcd</c>.</summary>
     public override string ToString() => $"{Target}: {Action}";
 }
 
-/// <summary>What became of an <see cref="EtcdPhase"/>.</summary>
+/// <summary>The outcome of an <see cref="EtcdPhase"/>.</summary>
 public enum EtcdPhaseOutcome
 {
     /// <summary>The run ended before this phase.</summary>

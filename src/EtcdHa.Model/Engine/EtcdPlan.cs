@@ -2,44 +2,48 @@ using System.Globalization;
 
 namespace EtcdHa;
 
-/// <summary>Everything that will change on the workstation and on the hosts, before it changes. Immutable, and without any secret: contents
-/// of keys are hashes. What is right already has no step.</summary>
+/// <summary>
+/// The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items
+/// that are already in the desired state have no step.
+/// </summary>
 public sealed record EtcdPlan
 {
-    // The properties stand in the order of a plan's file.
+    // The properties are declared in the order in which they appear in a plan file.
 
-    /// <summary>When the hosts were looked at, UTC.</summary>
+    /// <summary>When the hosts were inspected, in UTC.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>False when a running cluster stops answering while the plan runs, or when that could not be told.</summary>
+    /// <summary>Whether the cluster keeps quorum while the plan runs. False if the effect on quorum is unknown.</summary>
     public required bool KeepsQuorum { get; init; }
 
-    /// <summary>How many members of the running cluster vote, by its own list; null where it was not asked, as no member that runs is
-    /// restarted.</summary>
+    /// <summary>
+    /// The number of voting members in the cluster's member list. Null if the list was not queried because the plan restarts no running
+    /// member.
+    /// </summary>
     public int? Voters { get; init; }
 
-    /// <summary>What was asked for beside the topology.</summary>
+    /// <summary>The options that the plan was created with, in addition to the topology.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
-    /// <summary>The topology. A new cluster's has the initial-cluster-token that was made for the plan.</summary>
+    /// <summary>The topology. For a new cluster, it includes the initial-cluster-token that was generated for the plan.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>What may surprise, in words.</summary>
+    /// <summary>Warnings to review before running the plan.</summary>
     public IReadOnlyList<string> Warnings { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>The hosts that were looked at, in the topology's order.</summary>
+    /// <summary>The inspected hosts, in topology order.</summary>
     public required IReadOnlyList<EtcdPlanHost> Hosts { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The steps: phase by phase, in a phase host by host.</summary>
+    /// <summary>The steps, ordered by phase and then by host.</summary>
     public required IReadOnlyList<EtcdPlanStep> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>True when nothing is to be done.</summary>
+    /// <summary>Whether the plan has no steps.</summary>
     public bool IsEmpty => Steps.Count == 0;
 
-    /// <summary>How many members must be up for the cluster to answer: more than half of those that vote.</summary>
+    /// <summary>The number of healthy voting members that the cluster needs: a majority.</summary>
     public int Quorum => ((Voters ?? Topology.Members.Count) / 2) + 1;
 
     /// <summary>One sentence: <c>Plan: 12 to create, 1 to update, 1 restart on 3 hosts; quorum is kept.</c></summary>
@@ -49,7 +53,7 @@ public sealed record EtcdPlan
         {
             if (IsEmpty)
             {
-                return $"No changes: {Counted(Hosts.Count, "host")} and the staging folder are as the topology wants them.";
+                return $"No changes: {Counted(Hosts.Count, "host")} and the staging folder match the topology.";
             }
 
             int hosts = Steps.Where(s => s.HostName is not null).DistinctBy(s => s.HostName).Count();
@@ -64,14 +68,14 @@ public sealed record EtcdPlan
             ];
             string changes = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => c.Text));
             string effect = !Hosts.Any(h => h.IsEtcdRunning)
-                ? (Hosts.Count < Topology.Members.Count ? "of these members none runs yet" : "no member runs yet")
+                ? (Hosts.Count < Topology.Members.Count ? "none of these members is running yet" : "no member is running yet")
                 : KeepsQuorum ? "quorum is kept"
-                : "QUORUM IS LOST while it runs";
+                : "QUORUM IS LOST while the plan runs";
             return $"Plan: {changes} on {(hosts == 0 ? "the workstation" : Counted(hosts, "host"))}; {effect}.";
         }
     }
 
-    /// <summary>The summary.</summary>
+    /// <summary>Returns the summary.</summary>
     public override string ToString() => Summary;
 
     private static string Counted(int count, string noun)

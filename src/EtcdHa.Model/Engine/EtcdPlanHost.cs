@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>A member's host as a plan found it.</summary>
+/// <summary>The state of a member's host when a plan was created.</summary>
 public sealed record EtcdPlanHost
 {
     /// <summary>The member.</summary>
@@ -9,14 +9,16 @@ public sealed record EtcdPlanHost
     /// <summary>The SSH target, <c>user@host[:port]</c>.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>SHA-256 over kind, owner, mode and content hash of every path that was looked at, in lower-case hex: the same on a host
-    /// that did not change.</summary>
+    /// <summary>
+    /// A SHA-256 hash of the type, owner, mode and content hash of every inspected path, in lower-case hex. The hash stays the same as long
+    /// as the host is unchanged.
+    /// </summary>
     public required string StateSha256 { get; init; }
 
-    /// <summary>What <c>kubelet --version</c> says; null when it did not tell.</summary>
+    /// <summary>The version that <c>kubelet --version</c> reports; null if unknown.</summary>
     public string? KubeletVersion { get; init; }
 
-    /// <summary>The generation of the page the kubelet's files are of.</summary>
+    /// <summary>The generation of the kubeadm guide that the kubelet's files follow.</summary>
     public EtcdKubeletGeneration Generation { get; init; }
 
     /// <summary>The container runtime; null when none was found.</summary>
@@ -25,9 +27,9 @@ public sealed record EtcdPlanHost
     /// <summary>The kubelet's cgroup driver.</summary>
     public string? CgroupDriver { get; init; }
 
-    /// <summary>True when an etcd process with this cluster's data directory runs.</summary>
+    /// <summary>Whether an etcd process is running with this cluster's data directory.</summary>
     public required bool IsEtcdRunning { get; init; }
 
-    /// <summary>The member and its host, <c>infra0 (ubuntu@10.0.0.6)</c>.</summary>
+    /// <summary>Returns the member and its host, such as <c>infra0 (ubuntu@10.0.0.6)</c>.</summary>
     public override string ToString() => $"{Member} ({HostName})";
 }

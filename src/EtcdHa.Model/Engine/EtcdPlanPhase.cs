@@ -1,20 +1,22 @@
 namespace EtcdHa;
 
-/// <summary>The parts of the procedure, in the order a plan takes them.</summary>
+/// <summary>The phases of an installation, in the order in which a plan runs them.</summary>
 public enum EtcdPlanPhase
 {
-    /// <summary>The staging folder: topology, configurations, certificates.</summary>
+    /// <summary>Writes the topology, configurations and certificates to the staging folder.</summary>
     Workstation,
 
-    /// <summary>The kubelet becomes the service manager of etcd: drop-in, configuration, restart.</summary>
+    /// <summary>
+    /// Configures the kubelet as the service manager for etcd: writes the drop-in and configuration, and restarts the kubelet.
+    /// </summary>
     Kubelet,
 
-    /// <summary>kubeadmcfg.yaml and the pki tree.</summary>
+    /// <summary>Copies kubeadmcfg.yaml and the pki directory to the hosts.</summary>
     Files,
 
-    /// <summary>The script and the systemd timer of the topology's backup schedule.</summary>
+    /// <summary>Installs the script and the systemd timer of the topology's backup schedule.</summary>
     BackupTimer,
 
-    /// <summary>Data directory and manifest; etcd starts.</summary>
+    /// <summary>Creates the data directory and the static pod manifest, which starts etcd.</summary>
     StaticPod,
 }

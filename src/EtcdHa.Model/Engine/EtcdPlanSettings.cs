@@ -1,11 +1,13 @@
 namespace EtcdHa;
 
-/// <summary>What was asked for beside the topology when a plan was made. The run takes the same.</summary>
+/// <summary>The options that a plan was created with, in addition to the topology. The run uses the same options.</summary>
 public sealed record EtcdPlanSettings
 {
-    /// <summary>What is done about data of an earlier member.</summary>
+    /// <summary>How to handle data left by a previous member.</summary>
     public EtcdStaleData StaleData { get; init; }
 
-    /// <summary>True: a manifest that still says <c>initial-cluster-state=new</c> is replaced, which restarts its member.</summary>
+    /// <summary>
+    /// Whether to replace manifests that still have <c>initial-cluster-state=new</c>. Replacing a manifest restarts its member.
+    /// </summary>
     public bool DisableBootstrap { get; init; }
 }

@@ -1,22 +1,21 @@
 namespace EtcdHa;
 
-/// <summary>One change that a plan makes: what, where, from what to what, and what it means for the running cluster.</summary>
+/// <summary>One change in a plan: the action, its target, the state before and after, and the effect on the running cluster.</summary>
 public sealed record EtcdPlanStep
 {
-    /// <summary>Its place in the plan, from 1.</summary>
+    /// <summary>The position of the step in the plan, starting at 1.</summary>
     public required int Number { get; init; }
 
-    /// <summary>The part of the procedure it belongs to.</summary>
+    /// <summary>The phase that the step belongs to.</summary>
     public required EtcdPlanPhase Phase { get; init; }
 
-    /// <summary>The member it is for; null for what the whole cluster shares, such as the CA.</summary>
+    /// <summary>The member that the step applies to; null for cluster-wide items such as the CA.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The SSH target it changes; null: the workstation.</summary>
+    /// <summary>The SSH target that the step changes; null for the workstation.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>What it does, in words: <c>Place file</c>, <c>Create directory</c>, <c>Restart unit</c>, <c>Create certificates of
-    /// infra0</c> …</summary>
+    /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }
 
     /// <summary>The path or unit.</summary>
@@ -25,32 +24,36 @@ public sealed record EtcdPlanStep
     /// <summary><see cref="EtcdChange.Created"/>, <see cref="EtcdChange.Updated"/> or <see cref="EtcdChange.Restarted"/>.</summary>
     public required EtcdChange Change { get; init; }
 
-    /// <summary>Why: <c>absent</c>, <c>content differs</c>, <c>mode 0644, wanted 0600</c> …</summary>
+    /// <summary>Why the change is needed, such as <c>absent</c> or <c>content differs</c>.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>How it is now; null: not there.</summary>
+    /// <summary>The current state of the target; null if the target does not exist.</summary>
     public EtcdPlanState? Before { get; init; }
 
-    /// <summary>How it will be.</summary>
+    /// <summary>The state of the target after the step.</summary>
     public required EtcdPlanState After { get; init; }
 
-    /// <summary>The systemd unit that it restarts; null: none.</summary>
+    /// <summary>The systemd unit that the step restarts; null if none.</summary>
     public string? RestartsUnit { get; init; }
 
-    /// <summary>True when a running etcd restarts by it.</summary>
+    /// <summary>Whether the step restarts a running etcd.</summary>
     public bool RestartsEtcd { get; init; }
 
-    /// <summary>True when it restarts an etcd that runs, or the kubelet beside it: then members are done one at a time, the next when the
-    /// cluster is healthy again.</summary>
+    /// <summary>
+    /// Whether the step restarts a running etcd or the kubelet on its host. Disruptive steps run on one member at a time, and the cluster
+    /// must be healthy again before the next member.
+    /// </summary>
     public bool IsDisruptive { get; init; }
 
-    /// <summary>What it means for the cluster, in words and numbers; empty when nothing.</summary>
+    /// <summary>A description of the step's effect on quorum, with member counts; empty if there is no effect.</summary>
     public string QuorumEffect { get; init; } = "";
 
-    /// <summary>Unified difference of a text file that is replaced (manifest, drop-in, configurations), and the whole of a new topology;
-    /// empty for anything else. Never a key's or certificate's content.</summary>
+    /// <summary>
+    /// The unified diff of a replaced text file (manifest, drop-in or configuration), or the full text of a new topology; otherwise empty.
+    /// Never includes the content of a key or certificate.
+    /// </summary>
     public string Diff { get; init; } = "";
 
-    /// <summary><c>infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>.</summary>
+    /// <summary>Returns a summary, such as <c>infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>.</summary>
     public override string ToString() => $"{Member?.Name ?? "workstation"}: {Change} {Target}";
 }

@@ -1,17 +1,17 @@
 namespace EtcdHa;
 
-/// <summary>What became of a plan's step.</summary>
+/// <summary>The outcome of a plan step.</summary>
 public enum EtcdPlanStepOutcome
 {
-    /// <summary>It was done now.</summary>
+    /// <summary>This run completed the step.</summary>
     Done,
 
-    /// <summary>It had been done since the plan was made, by an earlier run of the same plan.</summary>
+    /// <summary>An earlier run of the same plan already completed the step.</summary>
     AlreadyDone,
 
-    /// <summary>It was not begun: something it depends on failed, or the run was stopped before.</summary>
+    /// <summary>The step was not started, because a step that it depends on failed or the run was stopped.</summary>
     Skipped,
 
-    /// <summary>It failed, or was under way when something failed.</summary>
+    /// <summary>The step failed, or was in progress when another failure occurred.</summary>
     Failed,
 }

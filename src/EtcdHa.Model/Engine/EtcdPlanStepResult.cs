@@ -1,39 +1,40 @@
 namespace EtcdHa;
 
-/// <summary>A step of a plan and what became of it.</summary>
+/// <summary>A plan step and its outcome.</summary>
 public sealed record EtcdPlanStepResult
 {
-    /// <summary>The run it belongs to.</summary>
+    /// <summary>The ID of the run.</summary>
     public required string RunId { get; init; }
 
-    /// <summary>The topology, with its token: binds to the next cmdlet.</summary>
+    /// <summary>The topology, including its initial-cluster-token. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
     /// <summary>The step.</summary>
     public required EtcdPlanStep Step { get; init; }
 
-    /// <summary>What became of it.</summary>
+    /// <summary>The outcome of the step.</summary>
     public required EtcdPlanStepOutcome Outcome { get; init; }
 
-    /// <summary>When it began, UTC; null when it did not.</summary>
+    /// <summary>When the step started, in UTC; null if it did not start.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>Time it took. Files of one phase on one host are placed together and share it.</summary>
+    /// <summary>How long the step took. The files of one phase on one host are written together and report the same duration.</summary>
     public TimeSpan Duration { get; init; }
 
-    /// <summary>SHA-256 of a file that was placed, in lower-case hex, also of one that was made in the run; null for anything
-    /// else.</summary>
+    /// <summary>
+    /// The SHA-256 of the written file in lower-case hex, even if the run generated the file; null if the step wrote no file.
+    /// </summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>The stable id of what went wrong; null when nothing did.</summary>
+    /// <summary>The error ID; null if there was no error.</summary>
     public string? ErrorId { get; init; }
 
-    /// <summary>What went wrong, or why it was skipped; empty when nothing did.</summary>
+    /// <summary>The error message, or the reason why the step was skipped; otherwise empty.</summary>
     public string Error { get; init; } = "";
 
-    /// <summary><c>Done: infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>.</summary>
+    /// <summary>Returns a summary, such as <c>Done: infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>.</summary>
     public override string ToString() => $"{Outcome}: {Step}";
 }

@@ -1,27 +1,27 @@
 namespace EtcdHa;
 
-/// <summary>A command that worked on a cluster, as the journal of one host or of the workstation tells.</summary>
+/// <summary>One run of a command on a cluster, as recorded in the journal of a host or of the workstation.</summary>
 public sealed record EtcdRunJournal
 {
-    /// <summary>Tells runs apart; the same on every host the run changed.</summary>
+    /// <summary>The unique ID of the run. It is the same on every host that the run changed.</summary>
     public required string RunId { get; init; }
 
-    /// <summary>The topology that was asked about; null where none is known.</summary>
+    /// <summary>The topology of the cluster; null if unknown.</summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>The member whose host's journal tells this; null: the workstation's.</summary>
+    /// <summary>The member whose host has this journal; null for the workstation's journal.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The staging folder whose journal tells this, or that belongs to the topology; null: none.</summary>
+    /// <summary>The staging folder that has this journal or belongs to the topology; null if there is none.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The host whose journal tells this; null: the workstation's.</summary>
+    /// <summary>The host that has this journal; null for the workstation's journal.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>Who: <c>user@workstation</c>.</summary>
+    /// <summary>The user who started the run, as <c>user@workstation</c>.</summary>
     public required string Owner { get; init; }
 
-    /// <summary>The process on the workstation.</summary>
+    /// <summary>The ID of the process on the workstation.</summary>
     public required int ProcessId { get; init; }
 
     /// <summary>The cmdlet.</summary>
@@ -30,34 +30,36 @@ public sealed record EtcdRunJournal
     /// <summary>The names of the cluster's members.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>Hash of the plan that was run; null for a cmdlet that has none.</summary>
+    /// <summary>The hash of the plan that was run; null if the cmdlet has no plan.</summary>
     public string? PlanHash { get; init; }
 
-    /// <summary>How it stands, or ended.</summary>
+    /// <summary>The current or final state of the run.</summary>
     public required EtcdRunState State { get; init; }
 
-    /// <summary>When it began, by the clock of the host, or of the workstation.</summary>
+    /// <summary>When the run started, according to the clock of the machine that has the journal.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>When it ended; null: it did not.</summary>
+    /// <summary>When the run finished; null if it has not finished.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>The last sign of life; null when it holds no lock.</summary>
+    /// <summary>The time of the run's last heartbeat; null if the run holds no lock.</summary>
     public DateTimeOffset? LastHeartbeat { get; init; }
 
-    /// <summary>When others may take its lock over if no other sign of life comes; null when it holds no lock.</summary>
+    /// <summary>
+    /// When the lock expires unless another heartbeat arrives; null if the run holds no lock. Another run can take over an expired lock.
+    /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>True while a script of it runs on the host: then nobody takes its lock over.</summary>
+    /// <summary>Whether one of the run's scripts is running on the host. The lock cannot be taken over during that time.</summary>
     public bool IsStepRunning { get; init; }
 
-    /// <summary>The steps it began, in order.</summary>
+    /// <summary>The steps that the run started, in order.</summary>
     public required IReadOnlyList<EtcdRunJournalStep> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The step it was in when it ended or was lost; null: none.</summary>
+    /// <summary>The step that was in progress when the run stopped or was interrupted; null if none.</summary>
     public EtcdRunJournalStep? StepInFlight
         => State == EtcdRunState.Completed ? null : Steps.LastOrDefault(s => s.EndedAt is null || !s.Succeeded);
 
-    /// <summary><c>Copy-EtcdMemberFiles by ada@ws1 (process 4711)</c>.</summary>
+    /// <summary>Returns a summary, such as <c>Copy-EtcdMemberFiles by ada@ws1 (process 4711)</c>.</summary>
     public override string ToString() => $"{Command} by {Owner} (process {ProcessId})";
 }

@@ -3,21 +3,21 @@ namespace EtcdHa;
 /// <summary>A step of a run.</summary>
 public sealed record EtcdRunJournalStep
 {
-    /// <summary>What it does, in words.</summary>
+    /// <summary>A description of the step.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The host, as the run called it.</summary>
+    /// <summary>The host name that the run used.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>When it began: by the host's clock in a host's journal, by the workstation's in the workstation's.</summary>
+    /// <summary>When the step started, according to the clock of the machine that has the journal.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>When it ended; null: it did not.</summary>
+    /// <summary>When the step finished; null if it has not finished.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>True when it ended and succeeded.</summary>
+    /// <summary>Whether the step finished successfully.</summary>
     public bool Succeeded { get; init; }
 
-    /// <summary><c>place files on ubuntu@10.0.0.6</c>.</summary>
+    /// <summary>Returns a summary, such as <c>place files on ubuntu@10.0.0.6</c>.</summary>
     public override string ToString() => $"{Action} on {HostName}";
 }

@@ -1,24 +1,24 @@
 namespace EtcdHa;
 
-/// <summary>How a run ended.</summary>
+/// <summary>The outcome of a run.</summary>
 public enum EtcdRunOutcome
 {
-    /// <summary>It has not ended.</summary>
+    /// <summary>The run is still in progress.</summary>
     Running,
 
-    /// <summary>Everything was right already.</summary>
+    /// <summary>Everything was already in the desired state.</summary>
     Unchanged,
 
-    /// <summary>Every step was done, and what was asked for to be verified is right.</summary>
+    /// <summary>Every step completed, and all requested checks passed.</summary>
     Completed,
 
-    /// <summary>Some hosts were finished, others not. Running it again goes on with those.</summary>
+    /// <summary>Only some hosts were completed. Running the command again continues with the remaining hosts.</summary>
     Partial,
 
-    /// <summary>It failed. Its phases or steps show what was done.</summary>
+    /// <summary>The run failed. Its phases or steps show what was changed.</summary>
     Failed,
 
-    /// <summary>It was stopped at a safe point. Running it again goes on from there.</summary>
+    /// <summary>The run was stopped at a safe point. Running the command again resumes from that point.</summary>
     Stopped,
 
     /// <summary>A check failed before the first change. Nothing was changed.</summary>

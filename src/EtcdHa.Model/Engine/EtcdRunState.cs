@@ -1,20 +1,20 @@
 namespace EtcdHa;
 
-/// <summary>How a run stands, or how it ended.</summary>
+/// <summary>The current or final state of a run.</summary>
 public enum EtcdRunState
 {
-    /// <summary>It holds the lock and gave a sign of life not long ago.</summary>
+    /// <summary>The run holds the lock and has sent a recent heartbeat.</summary>
     Running,
 
-    /// <summary>It ended, and every step it began succeeded.</summary>
+    /// <summary>The run finished, and every step that it started succeeded.</summary>
     Completed,
 
-    /// <summary>It ended after a step that failed, or between steps before its work was done.</summary>
+    /// <summary>The run exited after a failed step, or between steps before its work was complete.</summary>
     Failed,
 
-    /// <summary>It was stopped in a step, as by Ctrl+C, and ended in good order.</summary>
+    /// <summary>The run was cancelled during a step, for example with Ctrl+C, and exited cleanly.</summary>
     Stopped,
 
-    /// <summary>It never came to its end: its workstation was lost, or the connection, or the host restarted.</summary>
+    /// <summary>The run never finished, because the workstation failed, the connection was lost, or the host restarted.</summary>
     Interrupted,
 }

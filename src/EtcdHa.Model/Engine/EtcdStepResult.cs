@@ -1,29 +1,29 @@
 namespace EtcdHa;
 
-/// <summary>One typed step on a host: what it is, what was there, what was done.</summary>
+/// <summary>The result of one step on a host: the action, its target, and the change that was made.</summary>
 public sealed record EtcdStepResult
 {
-    /// <summary>What the step does, in words: <c>Place file</c>, <c>Create directory</c>, <c>Restart unit</c> …</summary>
+    /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }
 
     /// <summary>The path or unit.</summary>
     public required string Target { get; init; }
 
-    /// <summary>What was done.</summary>
+    /// <summary>The change that was made.</summary>
     public required EtcdChange Change { get; init; }
 
-    /// <summary>Why: <c>absent</c>, <c>content differs</c>, <c>mode 0644, wanted 0600</c> …; empty when unchanged.</summary>
+    /// <summary>Why the change was needed, such as <c>absent</c> or <c>content differs</c>; empty if nothing changed.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>Owner and group, <c>root:root</c>; null for what has none.</summary>
+    /// <summary>The owner and group, such as <c>root:root</c>; null if not applicable.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Mode in octal, <c>0600</c>; null for what has none.</summary>
+    /// <summary>The mode in octal, such as <c>0600</c>; null if not applicable.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>SHA-256 of the content in lower-case hex; null for what has none.</summary>
+    /// <summary>The SHA-256 of the content in lower-case hex; null if not applicable.</summary>
     public string? Sha256 { get; init; }
 
-    /// <summary><c>Created /etc/kubernetes/pki/etcd/ca.crt</c>.</summary>
+    /// <summary>Returns a summary, such as <c>Created /etc/kubernetes/pki/etcd/ca.crt</c>.</summary>
     public override string ToString() => $"{Change} {Target}";
 }

@@ -1,62 +1,64 @@
 namespace EtcdHa;
 
-/// <summary>A topology, a member or a value of them is invalid. Raised before anything is touched.</summary>
+/// <summary>A topology, a member or one of their values is invalid. Thrown before any change is made.</summary>
 public sealed class EtcdTopologyException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdTopologyException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
-    /// <summary>The member whose own setting is refused; it stands before the text. Null: all members have the setting, or the text says
-    /// whose it is.</summary>
+    /// <summary>
+    /// The member that has the invalid setting. The name is prefixed to the message. Null if the setting applies to all members, or if the
+    /// message already names the member.
+    /// </summary>
     public string? Member { get; set; }
 
     /// <inheritdoc/>
     public override string Message => Member is null ? base.Message : $"{Member}: {base.Message}";
 
-    /// <summary>Line in the topology file, from 1; null when the value came from elsewhere.</summary>
+    /// <summary>The line in the topology file, starting at 1; null if the value did not come from a file.</summary>
     public int? Line { get; init; }
 
-    /// <summary>Column in the topology file, from 1; null when the value came from elsewhere.</summary>
+    /// <summary>The column in the topology file, starting at 1; null if the value did not come from a file.</summary>
     public int? Column { get; init; }
 }
 
-/// <summary>A certificate, key or certificate authority is missing, malformed, or not the one that is needed.</summary>
+/// <summary>A certificate, key or CA is missing, is malformed, or does not meet the requirements.</summary>
 public sealed class EtcdCertificateException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdCertificateException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>The staging folder on the workstation is not what a step needs.</summary>
+/// <summary>The staging folder on the workstation does not meet the requirements of a step.</summary>
 public sealed class EtcdStagingException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdStagingException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>A plan cannot be made, read or run as it is.</summary>
+/// <summary>A plan cannot be created, read or run.</summary>
 public sealed class EtcdPlanException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdPlanException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
 /// <summary>A host could not be reached over SSH, or the connection was lost.</summary>
 public class EtcdSshException(Exception? cause, EtcdError errorId, params object?[] arguments) : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSshException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>An ssh_config file cannot be read, or asks for what this module does not do; nothing was connected to.</summary>
+/// <summary>An ssh_config file cannot be read or uses an unsupported option. No connection was attempted.</summary>
 public sealed class EtcdSshConfigException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdSshException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSshConfigException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
@@ -64,57 +66,57 @@ public sealed class EtcdSshConfigException(Exception? cause, EtcdError errorId, 
 public sealed class EtcdSshHostKeyException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdSshException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSshHostKeyException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>The host refused every way of logging in that was tried.</summary>
+/// <summary>The host rejected every authentication method that was tried.</summary>
 public sealed class EtcdSshAuthenticationException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdSshException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSshAuthenticationException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>A command needs root on the host and sudo did not give it.</summary>
+/// <summary>A command needs root privileges on the host, and sudo failed.</summary>
 public sealed class EtcdSudoException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSudoException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>A host answered, but what it was asked to do failed or would do harm.</summary>
+/// <summary>A host is reachable, but an operation on it failed or would be unsafe.</summary>
 public sealed class EtcdHostException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdHostException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>Another run works on the host or in the staging folder, or has taken over from this one.</summary>
+/// <summary>Another run holds the lock on the host or staging folder, or has taken over this run's lock.</summary>
 public sealed class EtcdLockException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdLockException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
-    /// <summary>The run that holds the lock; null when nobody does any more.</summary>
+    /// <summary>The run that holds the lock; null if the lock is no longer held.</summary>
     public EtcdRunJournal? Holder { get; init; }
 }
 
-/// <summary>The etcd cluster as a whole is not in the state that was asked for.</summary>
+/// <summary>The etcd cluster is not in the required state.</summary>
 public sealed class EtcdClusterException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdClusterException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>Something did not happen within the time allowed.</summary>
+/// <summary>An operation timed out.</summary>
 public sealed class EtcdTimeoutException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
-    /// <summary>An error without a cause.</summary>
+    /// <summary>Creates an error without an inner exception.</summary>
     public EtcdTimeoutException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }

@@ -3,17 +3,19 @@ using System.Resources;
 
 namespace EtcdHa;
 
-/// <summary>The base of every error EtcdHa raises. Id, message and recommended action come from one resource, <c>Errors.resx</c>: the key
-/// is the id, <c>&lt;id&gt;.Action</c> says what to do next.</summary>
-/// <param name="cause">The exception behind it, if there is one.</param>
+/// <summary>
+/// The base class of all EtcdHa errors. The texts come from <c>Errors.resx</c>: the key <c>&lt;id&gt;</c> has the message, and
+/// <c>&lt;id&gt;.Action</c> has the recommended action.
+/// </summary>
+/// <param name="cause">The inner exception, if any.</param>
 /// <param name="errorId">The resource key.</param>
-/// <param name="arguments">What fills the text's placeholders; never a secret.</param>
+/// <param name="arguments">The values for the placeholders in the texts. Must not contain secrets.</param>
 public abstract class EtcdHaException(Exception? cause, EtcdError errorId, object?[] arguments)
     : Exception(Format($"{errorId}", arguments), cause)
 {
     private static readonly ResourceManager Texts = new("EtcdHa.Errors.Errors", typeof(EtcdHaException).Assembly);
 
-    /// <summary>Which error this is.</summary>
+    /// <summary>The error ID.</summary>
     public EtcdError Id { get; } = errorId;
 
     /// <summary>The name of <see cref="Id"/>, which is the first part of the ErrorRecord's FullyQualifiedErrorId.</summary>
@@ -22,8 +24,10 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// <summary>What to do next, in one or two sentences.</summary>
     public string RecommendedAction { get; } = Format($"{errorId}.Action", arguments);
 
-    /// <summary>What the error is about, the ErrorRecord's target: a member, host, path or value. Where nothing else is said, the first
-    /// thing the text names.</summary>
+    /// <summary>
+    /// The member, host, path or value that the error is about, used as the ErrorRecord's target object. Defaults to the first message
+    /// argument.
+    /// </summary>
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
     /// <summary>The result of the run that this error ended, with its phases and all its errors. Null for an error outside such a

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>A container runtime a kubelet can use.</summary>
 public enum EtcdContainerRuntime
 {
-    /// <summary>containerd, by its CRI plugin.</summary>
+    /// <summary>containerd, through its CRI plugin.</summary>
     Containerd,
 
     /// <summary>CRI-O.</summary>
@@ -12,6 +12,6 @@ public enum EtcdContainerRuntime
     /// <summary>Docker Engine behind cri-dockerd.</summary>
     CriDockerd,
 
-    /// <summary>Docker Engine by the kubelet's own dockershim, which kubelet 1.24 removed.</summary>
+    /// <summary>Docker Engine through the kubelet's built-in dockershim, which was removed in kubelet 1.24.</summary>
     Docker,
 }

@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>In what a cluster differs from its topology.</summary>
+/// <summary>The kind of difference between a cluster and its topology.</summary>
 public enum EtcdDifferenceKind
 {
-    /// <summary>A file or directory is not there, or its content is another one.</summary>
+    /// <summary>A file or directory is missing, or its content differs.</summary>
     File,
 
     /// <summary>Owner and group of a file or directory.</summary>
@@ -12,32 +12,34 @@ public enum EtcdDifferenceKind
     /// <summary>Mode of a file or directory.</summary>
     Mode,
 
-    /// <summary>What a certificate says, who signed it, or that it has ended.</summary>
+    /// <summary>A certificate has the wrong fields or issuer, or has expired.</summary>
     Certificate,
 
-    /// <summary>A private key that is not its certificate's.</summary>
+    /// <summary>A private key does not match its certificate.</summary>
     Key,
 
-    /// <summary>A file that is not of the page's lists: in the certificates directory, or in the manifest folder, where the kubelet runs
-    /// it.</summary>
+    /// <summary>
+    /// A file that the kubeadm guide does not list is in the certificates directory or the manifest folder. The kubelet runs the files in
+    /// the manifest folder.
+    /// </summary>
     ForeignFile,
 
-    /// <summary>The kubelet's unit: it does not run, or not with its configuration.</summary>
+    /// <summary>The kubelet unit is not running, or is running with a different configuration.</summary>
     Kubelet,
 
-    /// <summary>A flag of etcd in the static pod manifest.</summary>
+    /// <summary>An etcd flag in the static pod manifest differs.</summary>
     ManifestFlag,
 
-    /// <summary>Anything else in the static pod manifest.</summary>
+    /// <summary>Another part of the static pod manifest differs.</summary>
     Manifest,
 
-    /// <summary>The image: another one in the manifest, or the same tag with another digest than on the other hosts.</summary>
+    /// <summary>The manifest has a different image, or the same tag has a different digest than on the other hosts.</summary>
     Image,
 
-    /// <summary>The etcd process: it does not run, or with other flags than the topology's manifest has.</summary>
+    /// <summary>etcd is not running, or is running with different flags than the topology specifies.</summary>
     Process,
 
-    /// <summary>The running cluster: its members, their names, peer URLs and IDs, or that one does not answer.</summary>
+    /// <summary>The running cluster has different members, names, peer URLs or IDs, or a member does not respond.</summary>
     Membership,
 
     /// <summary>The backup timer or its script: missing, stopped, or different from the topology's schedule.</summary>

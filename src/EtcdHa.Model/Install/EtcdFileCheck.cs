@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>One file (or directory) of the page's lists, checked on a host.</summary>
+/// <summary>The result of checking a file or directory on a host against the file lists in the kubeadm guide.</summary>
 public sealed record EtcdFileCheck : EtcdMemberResult
 {
     /// <summary>The SSH target the check used.</summary>
@@ -9,27 +9,27 @@ public sealed record EtcdFileCheck : EtcdMemberResult
     /// <summary>The path on the host.</summary>
     public required string Path { get; init; }
 
-    /// <summary>True for a file of the page's lists; false for one that should not be there.</summary>
+    /// <summary>Whether the kubeadm guide lists the file. False for a file that should not be on the host.</summary>
     public required bool IsExpected { get; init; }
 
-    /// <summary>True when everything about it is right.</summary>
+    /// <summary>Whether the file passed all checks.</summary>
     public required bool Passed { get; init; }
 
-    /// <summary>What is wrong, in words; empty when it passed.</summary>
+    /// <summary>Descriptions of the problems; empty if the file passed.</summary>
     public IReadOnlyList<string> Findings { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Owner and group, <c>root:root</c>; null when the file is not there.</summary>
+    /// <summary>The owner and group, such as <c>root:root</c>; null if the file is missing.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Mode in octal, <c>0600</c>; null when the file is not there.</summary>
+    /// <summary>The mode in octal, such as <c>0600</c>; null if the file is missing.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>SHA-256 of the content in lower-case hex; null for a directory or a file that is not there.</summary>
+    /// <summary>The SHA-256 of the content in lower-case hex; null for a directory or a missing file.</summary>
     public string? Sha256 { get; init; }
 
     /// <summary>End of validity of a certificate, UTC; null for other files.</summary>
     public DateTimeOffset? NotAfter { get; init; }
 
-    /// <summary>Member, path, and what is wrong.</summary>
-    public override string ToString() => $"{Member}: {Path}: {(Passed ? "right" : string.Join(", ", Findings))}";
+    /// <summary>Returns the member name, the path and the findings.</summary>
+    public override string ToString() => $"{Member}: {Path}: {(Passed ? "passed" : string.Join(", ", Findings))}";
 }

@@ -12,17 +12,18 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The folder of manifests the kubelet watches.</summary>
     public required string ManifestDirectory { get; init; }
 
-    /// <summary>What <c>kubelet --version</c> says, such as <c>v1.33.13</c>; null when it did not tell.</summary>
+    /// <summary>The version that <c>kubelet --version</c> reports, such as <c>v1.33.13</c>; null if unknown.</summary>
     public string? KubeletVersion { get; init; }
 
-    /// <summary>The generation of the page the files are of.</summary>
+    /// <summary>The generation of the kubeadm guide that the kubelet's files follow.</summary>
     public EtcdKubeletGeneration Generation { get; init; }
 
-    /// <summary>The container runtime behind the endpoint; null when none was found there.</summary>
+    /// <summary>The container runtime that listens on the endpoint; null if none was found.</summary>
     public EtcdContainerRuntime? ContainerRuntime { get; init; }
 
-    /// <summary>The container runtime's endpoint the kubelet was given, <c>unix://…</c>; null when it was given none
-    /// (dockershim).</summary>
+    /// <summary>
+    /// The container runtime endpoint that the kubelet is configured with, <c>unix://…</c>; null if none is configured (dockershim).
+    /// </summary>
     public string? ContainerRuntimeEndpoint { get; init; }
 
     /// <summary>The kubelet's cgroup driver: <c>systemd</c> or <c>cgroupfs</c>.</summary>

@@ -1,9 +1,11 @@
 namespace EtcdHa;
 
-/// <summary>What writes the static pod manifest.</summary>
+/// <summary>The tool that generates the static pod manifest.</summary>
 public enum EtcdManifestGenerator
 {
-    /// <summary>EtcdHa itself, byte for byte as kubeadm of the topology's version does.</summary>
+    /// <summary>
+    /// EtcdHa generates the manifest. The result is byte-identical to the output of kubeadm for the topology's Kubernetes version.
+    /// </summary>
     Native,
 
     /// <summary><c>kubeadm init phase etcd local</c>, run on the host with the copied configuration.</summary>

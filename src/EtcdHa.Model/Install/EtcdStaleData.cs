@@ -1,16 +1,21 @@
 namespace EtcdHa;
 
-/// <summary>What is done about a data directory that an earlier member left on a host where none is installed.</summary>
+/// <summary>How to handle a data directory that a previous member left on a host where no member is installed.</summary>
 public enum EtcdStaleData
 {
-    /// <summary>Data that is not certainly the member's own is an error that says whose it is. The member's own is gone on with.</summary>
+    /// <summary>
+    /// Reuse the data only if it certainly belongs to this member. Otherwise, fail with an error that identifies the owner.
+    /// </summary>
     Refuse,
 
-    /// <summary>Data that is not certainly the member's own is renamed, with a time stamp, on the same file system. Nothing is
-    /// deleted.</summary>
+    /// <summary>
+    /// Rename the directory with a timestamp on the same file system, unless the data certainly belongs to this member. Nothing is deleted.
+    /// </summary>
     MoveAside,
 
-    /// <summary>Data whose member and cluster ID are those the topology founds is gone on with, also where an older cluster could have the
-    /// same; other data is an error.</summary>
+    /// <summary>
+    /// Reuse the data if its member ID and cluster ID match the topology, even if an older cluster could have the same IDs. Other data
+    /// causes an error.
+    /// </summary>
     Adopt,
 }

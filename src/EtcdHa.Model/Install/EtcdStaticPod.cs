@@ -6,9 +6,9 @@ public sealed record EtcdStaticPod : EtcdHostResult
     /// <summary>The manifest on the host.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The image it names.</summary>
+    /// <summary>The image in the manifest.</summary>
     public required string Image { get; init; }
 
-    /// <summary>What wrote it.</summary>
+    /// <summary>The tool that generated the manifest.</summary>
     public required EtcdManifestGenerator Generator { get; init; }
 }

@@ -1,40 +1,45 @@
 namespace EtcdHa;
 
-/// <summary>An alarm that is raised in a running cluster. One member's alarm stops the writes of all.</summary>
+/// <summary>An active alarm in a running cluster. An alarm on one member blocks writes on all members.</summary>
 public sealed record EtcdAlarm
 {
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The member that it is about; null where the topology has none with that ID, such as after a restore: a snapshot keeps the
-    /// alarms of the members it was taken of.</summary>
+    /// <summary>
+    /// The member that the alarm was raised for; null if no member of the topology has that ID. This happens after a restore, because a
+    /// snapshot keeps the alarms of the original members.
+    /// </summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The ID of the member that it is about, in lower-case hex; 0 where etcd does not know whose data is wrong.</summary>
+    /// <summary>
+    /// The ID of the member that the alarm was raised for, in lower-case hex; 0 if etcd cannot identify the corrupt member.
+    /// </summary>
     public required string MemberId { get; init; }
 
-    /// <summary>Which alarm.</summary>
+    /// <summary>The alarm type.</summary>
     public required EtcdAlarmKind Alarm { get; init; }
 
-    /// <summary>What it means, in words.</summary>
+    /// <summary>A description of the alarm.</summary>
     public string Meaning => Alarm switch
     {
-        EtcdAlarmKind.NoSpace => "the database has reached its quota, and the cluster takes no writes",
-        EtcdAlarmKind.Corrupt => "the members' data is not the same, and the cluster takes no writes",
-        _ => "an alarm that this module does not know",
+        EtcdAlarmKind.NoSpace => "the database has reached its quota, and the cluster rejects writes",
+        EtcdAlarmKind.Corrupt => "the members' data is inconsistent, and the cluster rejects writes",
+        _ => "unknown alarm type",
     };
 
-    /// <summary>What to do about it.</summary>
+    /// <summary>The recommended action.</summary>
     public string Remedy => Alarm switch
     {
-        EtcdAlarmKind.NoSpace => "Clear-EtcdAlarm -Recover makes room and clears it.",
-        EtcdAlarmKind.Corrupt => "Compare-EtcdData tells whose it is, Repair-EtcdMember brings it back. Restart no other until then.",
-        _ => "See the release notes of the etcd that runs.",
+        EtcdAlarmKind.NoSpace => "Run Clear-EtcdAlarm -Recover to free space and clear the alarm.",
+        EtcdAlarmKind.Corrupt => "Run Compare-EtcdData to find the corrupt member, then Repair-EtcdMember to replace its data. "
+            + "Do not restart any other member until then.",
+        _ => "See the release notes of the running etcd version.",
     };
 
-    /// <summary>Member and alarm.</summary>
+    /// <summary>Returns the member and the alarm type.</summary>
     public override string ToString() => $"{Member?.Name ?? MemberId}: {Alarm}";
 }

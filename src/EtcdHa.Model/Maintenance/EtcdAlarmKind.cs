@@ -1,11 +1,11 @@
 namespace EtcdHa;
 
-/// <summary>What an alarm of etcd says. The numbers are those of etcd's protocol.</summary>
+/// <summary>The type of an etcd alarm. The numeric values match etcd's API.</summary>
 public enum EtcdAlarmKind
 {
-    /// <summary>A member's database has reached its quota: no member takes writes, until the alarm is cleared.</summary>
+    /// <summary>A member's database has reached its quota. The cluster rejects writes until the alarm is cleared.</summary>
     NoSpace = 1,
 
-    /// <summary>A member's data is not the others': no member takes writes, until the alarm is cleared.</summary>
+    /// <summary>A member's data differs from the other members. The cluster rejects writes until the alarm is cleared.</summary>
     Corrupt = 2,
 }

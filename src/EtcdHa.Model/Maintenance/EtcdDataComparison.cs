@@ -1,44 +1,46 @@
 namespace EtcdHa;
 
-/// <summary>A member's data beside that of the others: the hash of all keys at one revision.</summary>
+/// <summary>The result of comparing a member's data with the other members, using the hash of all keys at one revision.</summary>
 public sealed record EtcdDataComparison
 {
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The member; null for one that the topology does not have.</summary>
+    /// <summary>The member; null if it is not in the topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>Its name by the cluster's own list.</summary>
+    /// <summary>The name in the cluster's member list.</summary>
     public required string Name { get; init; }
 
-    /// <summary>How its data stands beside the others'.</summary>
+    /// <summary>The result of the comparison.</summary>
     public required EtcdDataState State { get; init; }
 
-    /// <summary>The hash, as <c>etcdctl endpoint hashkv</c> prints it; null when it was not told.</summary>
+    /// <summary>The hash, as <c>etcdctl endpoint hashkv</c> prints it; null if the member did not report it.</summary>
     public uint? Hash { get; init; }
 
-    /// <summary>The revision that was hashed, the same for all.</summary>
+    /// <summary>The revision that was hashed. It is the same for all members.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>The revision up to which the member has forgotten old values; hashes say something only where it is the same.</summary>
+    /// <summary>
+    /// The revision up to which the member has compacted its history. Hashes are comparable only if this revision is the same.
+    /// </summary>
     public long? CompactRevision { get; init; }
 
-    /// <summary>Why it could not be compared; else empty.</summary>
+    /// <summary>Why the data could not be compared; otherwise empty.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>What was found and what to do, in words.</summary>
+    /// <summary>A description of the result and the recommended action.</summary>
     public string Finding => State switch
     {
-        EtcdDataState.Same => "the same data",
-        EtcdDataState.Differs => $"other data than most members: bring it back with Repair-EtcdMember -Member {Name}",
-        EtcdDataState.Undecided => "the members' data differs, and no majority tells whose is right: nobody can tell. Restart none",
+        EtcdDataState.Same => "the data matches",
+        EtcdDataState.Differs => $"the data differs from the majority: run Repair-EtcdMember -Member {Name}",
+        EtcdDataState.Undecided => "the members' data differs, and no majority shows which is correct. Do not restart any member",
         _ => $"not compared: {Reason}",
     };
 
-    /// <summary>Member and state.</summary>
+    /// <summary>Returns the member name and the state.</summary>
     public override string ToString() => $"{Name}: {State}";
 }

@@ -1,17 +1,19 @@
 namespace EtcdHa;
 
-/// <summary>How a member's data stands beside the others'.</summary>
+/// <summary>The result of comparing a member's data with the other members.</summary>
 public enum EtcdDataState
 {
-    /// <summary>It is the same as that of all others, or of most.</summary>
+    /// <summary>The data matches all or most of the other members.</summary>
     Same,
 
-    /// <summary>It could not be compared: the member did not answer, or the members had compacted to other revisions each time.</summary>
+    /// <summary>
+    /// The data could not be compared: the member did not respond, or the members had different compact revisions on every attempt.
+    /// </summary>
     Unknown,
 
-    /// <summary>It is another than that of some, and no majority tells whose is right.</summary>
+    /// <summary>The data differs between members, and no majority shows which data is correct.</summary>
     Undecided,
 
-    /// <summary>It is another than that of most members: this is the odd one out.</summary>
+    /// <summary>The data differs from the majority of the members.</summary>
     Differs,
 }

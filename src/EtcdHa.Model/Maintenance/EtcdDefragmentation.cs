@@ -3,27 +3,27 @@ namespace EtcdHa;
 /// <summary>A member's database before and after it was defragmented.</summary>
 public sealed record EtcdDefragmentation : EtcdMemberResult
 {
-    /// <summary>Updated when it was defragmented, Unchanged where it would not pay.</summary>
+    /// <summary>Updated if the database was defragmented; Unchanged if defragmentation would free too little space.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>Size of the database file in bytes, before.</summary>
+    /// <summary>The size of the database file in bytes before defragmentation.</summary>
     public required long SizeBefore { get; init; }
 
-    /// <summary>Size of the database file in bytes, after.</summary>
+    /// <summary>The size of the database file in bytes after defragmentation.</summary>
     public required long SizeAfter { get; init; }
 
-    /// <summary>Bytes of it that held data, before; null: not told (etcd 3.3 and older).</summary>
+    /// <summary>The bytes in use before defragmentation; null for etcd 3.3 and earlier, which do not report this value.</summary>
     public long? InUse { get; init; }
 
-    /// <summary>The size at which etcd takes no writes any more; null: none, or it could not be told.</summary>
+    /// <summary>The database quota, above which etcd rejects writes; null if there is no quota or it is unknown.</summary>
     public long? Quota { get; init; }
 
-    /// <summary>How much of the file was free, before, in percent; null: not told.</summary>
+    /// <summary>The percentage of the file that was unused before defragmentation; null if unknown.</summary>
     public int? FreePercent => InUse is { } used && SizeBefore > 0 ? (int)(100 * (SizeBefore - used) / SizeBefore) : null;
 
-    /// <summary>How long the member answered nobody; with -Offline until it was seen to serve again.</summary>
+    /// <summary>How long the member was unavailable. With -Offline, this is the time until the member was healthy again.</summary>
     public TimeSpan Duration { get; init; }
 
-    /// <summary>Member and sizes.</summary>
+    /// <summary>Returns the member name and the status.</summary>
     public override string ToString() => $"{Member}: {Status}";
 }

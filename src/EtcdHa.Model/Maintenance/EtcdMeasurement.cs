@@ -1,26 +1,26 @@
 namespace EtcdHa;
 
-/// <summary>A figure of a member, beside the limit that etcd's documentation has for it.</summary>
+/// <summary>A metric of a member, with the limit that the etcd documentation recommends.</summary>
 public sealed record EtcdMeasurement : EtcdMemberResult
 {
     /// <summary>What was measured.</summary>
     public required EtcdMetric Metric { get; init; }
 
-    /// <summary>The other member, for a round trip: its name, or its ID where it was not measured itself. Else empty.</summary>
+    /// <summary>For a round-trip time, the name of the other member, or its ID if that member was not measured. Otherwise empty.</summary>
     public string Peer { get; init; } = "";
 
     /// <summary>The value, in <see cref="Unit"/>.</summary>
     public required double Value { get; init; }
 
-    /// <summary>The highest value that is well; null where the documentation has none.</summary>
+    /// <summary>The highest acceptable value; null if the etcd documentation gives no limit.</summary>
     public double? Limit { get; init; }
 
-    /// <summary>What the value counts: <c>s</c>, <c>%</c>, <c>in 15 min</c>; empty for a number of things.</summary>
+    /// <summary>The unit of the value: <c>s</c>, <c>%</c> or <c>in 15 min</c>; empty for a plain count.</summary>
     public string Unit { get; init; } = "";
 
-    /// <summary>True unless the value is above its limit.</summary>
+    /// <summary>Whether the value is within its limit. True if there is no limit.</summary>
     public bool Passed => !(Value > Limit);
 
-    /// <summary>Member, metric and value.</summary>
+    /// <summary>Returns the member name and the metric.</summary>
     public override string ToString() => $"{Member}: {Metric}";
 }

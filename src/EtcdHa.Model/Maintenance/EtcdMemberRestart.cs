@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
-/// <summary>A member whose etcd was restarted and was seen to serve again.</summary>
+/// <summary>The result of restarting a member and verifying that it is healthy again.</summary>
 public sealed record EtcdMemberRestart : EtcdHostResult
 {
-    /// <summary>The new etcd's process ID on its host.</summary>
+    /// <summary>The ID of the new etcd process on the host.</summary>
     public required int ProcessId { get; init; }
 }

@@ -1,29 +1,29 @@
 namespace EtcdHa;
 
-/// <summary>A figure by which a member's health is judged.</summary>
+/// <summary>A metric that indicates the health of a member.</summary>
 public enum EtcdMetric
 {
-    /// <summary>Time in which 99 of 100 entries of the log are on the disk.</summary>
+    /// <summary>The 99th percentile of the write-ahead log (WAL) fsync duration.</summary>
     LogSync,
 
-    /// <summary>Time in which 99 of 100 batches are in the database.</summary>
+    /// <summary>The 99th percentile of the backend commit duration.</summary>
     DatabaseCommit,
 
-    /// <summary>Time in which 99 of 100 messages go to another member and back.</summary>
+    /// <summary>The 99th percentile of the round-trip time to another member.</summary>
     PeerRoundTrip,
 
-    /// <summary>How often the leader changed.</summary>
+    /// <summary>The number of leader changes.</summary>
     LeaderChanges,
 
-    /// <summary>Writes that failed.</summary>
+    /// <summary>The number of failed proposals (writes).</summary>
     ProposalsFailed,
 
-    /// <summary>Writes that wait now.</summary>
+    /// <summary>The number of proposals (writes) that are currently pending.</summary>
     ProposalsPending,
 
-    /// <summary>Requests that took too long.</summary>
+    /// <summary>The number of requests that took too long to apply.</summary>
     SlowApplies,
 
-    /// <summary>Size of the database file, of its quota.</summary>
+    /// <summary>The size of the database file as a percentage of its quota.</summary>
     DatabaseSize,
 }

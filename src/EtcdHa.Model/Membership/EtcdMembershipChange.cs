@@ -1,23 +1,25 @@
 namespace EtcdHa;
 
-/// <summary>A running cluster whose members changed. Its <see cref="EtcdMemberResult.Topology"/> is the new one, to go on with.</summary>
+/// <summary>
+/// The result of a membership change. Use its <see cref="EtcdMemberResult.Topology"/>, which is the updated topology, for later commands.
+/// </summary>
 public sealed record EtcdMembershipChange : EtcdMemberResult
 {
-    /// <summary>What became of the member.</summary>
+    /// <summary>The change that was made to the member.</summary>
     public required EtcdMembershipStatus Status { get; init; }
 
-    /// <summary>Its ID in lower-case hex; that of one that left is never used again.</summary>
+    /// <summary>The member ID in lower-case hex. etcd never reuses the ID of a removed member.</summary>
     public required string MemberId { get; init; }
 
-    /// <summary>How many vote now.</summary>
+    /// <summary>The number of voting members after the change.</summary>
     public required int Voters { get; init; }
 
-    /// <summary>How many of these serve.</summary>
+    /// <summary>The number of healthy voting members after the change.</summary>
     public required int Serving { get; init; }
 
-    /// <summary>Time from the first look to the last.</summary>
+    /// <summary>The time from the first inspection of the cluster to the last.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Member and what became of it.</summary>
+    /// <summary>Returns the member name and the status.</summary>
     public override string ToString() => $"{Member}: {Status}";
 }

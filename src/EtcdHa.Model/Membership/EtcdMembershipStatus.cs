@@ -1,20 +1,20 @@
 namespace EtcdHa;
 
-/// <summary>What became of a member of a running cluster.</summary>
+/// <summary>The kind of membership change that was made to a member.</summary>
 public enum EtcdMembershipStatus
 {
-    /// <summary>It joined: it has the cluster's data, and votes.</summary>
+    /// <summary>The member was added. It has the cluster's data and votes.</summary>
     Joined,
 
-    /// <summary>It left, and was taken off its host.</summary>
+    /// <summary>The member was removed from the cluster and uninstalled from its host.</summary>
     Left,
 
-    /// <summary>It left, and joined again with data copied from the others.</summary>
+    /// <summary>The member was removed and added again, with data copied from the other members.</summary>
     Replaced,
 
-    /// <summary>It has another address, and the data it had.</summary>
+    /// <summary>The member has a new address and kept its data.</summary>
     Moved,
 
-    /// <summary>It has another name, and the data it had.</summary>
+    /// <summary>The member has a new name and kept its data.</summary>
     Renamed,
 }

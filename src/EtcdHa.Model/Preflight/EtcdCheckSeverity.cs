@@ -1,17 +1,19 @@
 namespace EtcdHa;
 
-/// <summary>How much a finding matters, in rising order: <c>Severity -ge 'Warning'</c> selects what somebody should look at.</summary>
+/// <summary>
+/// The severity of a finding, in increasing order. <c>Severity -ge 'Warning'</c> selects the findings that need attention.
+/// </summary>
 public enum EtcdCheckSeverity
 {
-    /// <summary>As it should be.</summary>
+    /// <summary>The check passed.</summary>
     Passed,
 
-    /// <summary>Worth knowing; nothing is wrong.</summary>
+    /// <summary>The finding is informational, not a problem.</summary>
     Information,
 
-    /// <summary>The cluster can be built; what is named may do harm later, or a later step mends it.</summary>
+    /// <summary>The cluster can be installed, but the finding may cause problems later, or a later step has to fix it.</summary>
     Warning,
 
-    /// <summary>The cluster cannot be built, or would lose data or availability.</summary>
+    /// <summary>The cluster cannot be installed, or would lose data or availability.</summary>
     Error,
 }

@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>One check of one host before anything is touched.</summary>
+/// <summary>The result of one preflight check on one host.</summary>
 public sealed record EtcdHostCheck : EtcdMemberResult
 {
     /// <summary>The SSH target the check used.</summary>
@@ -9,31 +9,35 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     /// <summary>What was checked.</summary>
     public required EtcdHostCheckKind Check { get; init; }
 
-    /// <summary>What of it, where there are several: a path, a port (<c>2379</c>), another member and its port (<c>infra1:2380</c>); else
-    /// empty.</summary>
+    /// <summary>
+    /// The checked item, if the check has several: a path, a port (<c>2379</c>), or another member and its port (<c>infra1:2380</c>).
+    /// Otherwise empty.
+    /// </summary>
     public string Target { get; init; } = "";
 
-    /// <summary>How much it matters.</summary>
+    /// <summary>The severity of the finding.</summary>
     public required EtcdCheckSeverity Severity { get; init; }
 
-    /// <summary>What was found, in words.</summary>
+    /// <summary>A description of what the check found.</summary>
     public required string Finding { get; init; }
 
-    /// <summary>What to do about it; empty when there is nothing to do.</summary>
+    /// <summary>The recommended action; empty if no action is needed.</summary>
     public string Remedy { get; init; } = "";
 
-    /// <summary>What was found, typed, where it has a type: Clock and DiskLatency a TimeSpan (skew, positive when ahead; the 99th
-    /// percentile), DiskSpace the free bytes (Int64), DataDirectory an EtcdDataOwner, Certificates the DateTimeOffset at which the first
-    /// one ends, Port the process ID (Int32), NodeName, CgroupVersion, KubeletVersion, Kubeadm, ContainerRuntime, CgroupDriver, Image,
-    /// SandboxImage, SecurityModule and Systemd a String; else null.</summary>
+    /// <summary>
+    /// The finding as a typed value, or null. The type depends on the check. Clock: a TimeSpan with the skew, positive if the host is
+    /// ahead. DiskLatency: a TimeSpan with the 99th percentile. DiskSpace: an Int64 with the free bytes. DataDirectory: an EtcdDataOwner.
+    /// Certificates: a DateTimeOffset with the earliest expiry. Port: an Int32 with the process ID. NodeName, CgroupVersion,
+    /// KubeletVersion, Kubeadm, ContainerRuntime, CgroupDriver, Image, SandboxImage, SecurityModule and Systemd: a String.
+    /// </summary>
     public object? Value { get; init; }
 
-    /// <summary>True when building the cluster puts it right, as it replaces files that are not as wanted.</summary>
+    /// <summary>Whether installing the cluster fixes the finding by replacing files that differ from the desired state.</summary>
     public bool IsMended { get; init; }
 
-    /// <summary>The stable id of the error a later step would end with, explained in about_EtcdHa_Errors; null when it has none.</summary>
+    /// <summary>The ID of the error that a later step would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>
     public string? ErrorId { get; init; }
 
-    /// <summary>Severity, member, check and finding.</summary>
+    /// <summary>Returns the severity, member name, check and finding.</summary>
     public override string ToString() => $"{Severity}: {Member}: {Check}: {Finding}";
 }

@@ -1,89 +1,89 @@
 namespace EtcdHa;
 
-/// <summary>What a row of <c>Test-EtcdHost</c> is about.</summary>
+/// <summary>The preflight checks that <c>Test-EtcdHost</c> runs.</summary>
 public enum EtcdHostCheckKind
 {
-    /// <summary>The host is reached over SSH, its key is the right one, it takes the login.</summary>
+    /// <summary>The host is reachable over SSH, its host key is trusted, and the login succeeds.</summary>
     Ssh,
 
-    /// <summary>Commands run as root without a question.</summary>
+    /// <summary>Commands can run as root without a prompt.</summary>
     Sudo,
 
-    /// <summary>The host's shell runs scripts, and the programs they use are there.</summary>
+    /// <summary>The host's shell can run scripts, and the required programs are installed.</summary>
     Shell,
 
     /// <summary>systemd is process 1.</summary>
     Systemd,
 
-    /// <summary>The member's address is one of the host's.</summary>
+    /// <summary>The member's address is assigned to the host.</summary>
     Address,
 
-    /// <summary>The host's clock against the median of the hosts.</summary>
+    /// <summary>The host's clock is close to the median clock of all hosts.</summary>
     Clock,
 
-    /// <summary>The kubelet does not start with swap, unless its configuration says otherwise.</summary>
+    /// <summary>Swap is off, or the kubelet is configured to start with swap on.</summary>
     Swap,
 
-    /// <summary>The host's name: the kubelet makes the name of etcd's pod of it.</summary>
+    /// <summary>The host name is a valid node name. The kubelet uses it in the name of the etcd pod.</summary>
     NodeName,
 
-    /// <summary>cgroup v2, without which kubelets from 1.35 on do not start.</summary>
+    /// <summary>The host uses cgroup v2, which kubelet 1.35 and later require.</summary>
     CgroupVersion,
 
-    /// <summary>The limits of inotify, by which the kubelet watches files and cgroups.</summary>
+    /// <summary>The inotify limits are high enough for the kubelet to watch files and cgroups.</summary>
     Inotify,
 
-    /// <summary>The kubelet's unit.</summary>
+    /// <summary>The kubelet's systemd unit is usable.</summary>
     Kubelet,
 
-    /// <summary>The kubelet's version against the topology's.</summary>
+    /// <summary>The kubelet version is compatible with the topology's Kubernetes version.</summary>
     KubeletVersion,
 
-    /// <summary>kubeadm on the host, which only <c>-Generator Kubeadm</c> needs.</summary>
+    /// <summary>kubeadm is installed on the host. Only <c>-Generator Kubeadm</c> needs it.</summary>
     Kubeadm,
 
-    /// <summary>The container runtime the kubelet is to use.</summary>
+    /// <summary>A container runtime is available to the kubelet.</summary>
     ContainerRuntime,
 
-    /// <summary>The kubelet's cgroup driver against the container runtime's.</summary>
+    /// <summary>The kubelet and the container runtime use the same cgroup driver.</summary>
     CgroupDriver,
 
-    /// <summary>The etcd image in the container runtime's store.</summary>
+    /// <summary>The etcd image is in the container runtime's image store.</summary>
     Image,
 
-    /// <summary>The image every pod begins with (pause), in the container runtime's store.</summary>
+    /// <summary>The pod sandbox (pause) image is in the container runtime's image store.</summary>
     SandboxImage,
 
-    /// <summary>A port etcd listens on: free, or whose.</summary>
+    /// <summary>A port that etcd listens on is free. Otherwise, the finding names the process that uses it.</summary>
     Port,
 
-    /// <summary>A connection from this host to a port of another.</summary>
+    /// <summary>This host can connect to a port of another member's host.</summary>
     Reachability,
 
-    /// <summary>An etcd on the host that is not this member's.</summary>
+    /// <summary>No other etcd is on the host.</summary>
     OtherEtcd,
 
-    /// <summary>Free bytes and inodes.</summary>
+    /// <summary>The host has enough free disk space and inodes.</summary>
     DiskSpace,
 
-    /// <summary>How long a small write takes until it is on the disk.</summary>
+    /// <summary>Small writes are synced to disk fast enough.</summary>
     DiskLatency,
 
-    /// <summary>Root can write there.</summary>
+    /// <summary>Root can write to a path that the installation needs.</summary>
     WritablePath,
 
-    /// <summary>SELinux or AppArmor.</summary>
+    /// <summary>The state of SELinux or AppArmor.</summary>
     SecurityModule,
 
-    /// <summary>The data directory, and whose member's data it holds.</summary>
+    /// <summary>The state of the data directory, and the member that its data belongs to.</summary>
     DataDirectory,
 
-    /// <summary>The member's certificates and keys, where some are there already.</summary>
+    /// <summary>The member's existing certificates and keys are valid.</summary>
     Certificates,
 
-    /// <summary>The member's manifest, where there is one already.</summary>
+    /// <summary>The member's existing manifest matches the topology.</summary>
     Manifest,
 
-    /// <summary>Other files in the manifest folder: the kubelet runs every one.</summary>
+    /// <summary>The manifest folder has no other files. The kubelet runs every manifest in the folder.</summary>
     ManifestFolder,
 }

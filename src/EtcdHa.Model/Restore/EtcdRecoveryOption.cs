@@ -1,42 +1,44 @@
 namespace EtcdHa;
 
-/// <summary>One way to bring a cluster back, and what it loses.</summary>
+/// <summary>One option for recovering a cluster, with the data loss that it causes.</summary>
 public sealed record EtcdRecoveryOption
 {
-    /// <summary>The whole topology.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The way.</summary>
+    /// <summary>The recovery method.</summary>
     public required EtcdRecoveryWay Way { get; init; }
 
-    /// <summary>Members' names, or a snapshot's path.</summary>
+    /// <summary>The data source: member names or the path of a snapshot.</summary>
     public required string Source { get; init; }
 
-    /// <summary>What is there.</summary>
+    /// <summary>A description of the data that the source has.</summary>
     public required string Has { get; init; }
 
-    /// <summary>What is lost by it; empty: nothing.</summary>
+    /// <summary>A description of the data that this option loses; empty if no data is lost.</summary>
     public string Loses { get; init; } = "";
 
-    /// <summary>The newest revision it has; null where its database cannot be read.</summary>
+    /// <summary>The latest revision in the source; null if its database cannot be read.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>The last entry of the Raft log that is in its database.</summary>
+    /// <summary>The index of the last Raft log entry in the source's database.</summary>
     public ulong? Index { get; init; }
 
-    /// <summary>The Raft term of that entry; null from etcd 3.4, too, which did not write it down.</summary>
+    /// <summary>The Raft term of the entry at <see cref="Index"/>; null if unknown, and for etcd 3.4, which does not store it.</summary>
     public ulong? Term { get; init; }
 
-    /// <summary>When a member last wrote, by its host's clock, or when a backup was taken; null for a snapshot that has no record beside
-    /// it.</summary>
+    /// <summary>
+    /// The time of the member's last write according to its host's clock, or the time of the backup. Null for a snapshot without a backup
+    /// record.
+    /// </summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     /// <summary>Size of the database in bytes.</summary>
     public long? Size { get; init; }
 
-    /// <summary>The command that does it; empty where none does.</summary>
+    /// <summary>The command that performs the recovery; empty if there is none.</summary>
     public string Command { get; init; } = "";
 
-    /// <summary>Way and source.</summary>
+    /// <summary>Returns the method and the source.</summary>
     public override string ToString() => $"{Way}: {Source}";
 }

@@ -1,20 +1,20 @@
 namespace EtcdHa;
 
-/// <summary>How a cluster gets back what it lost; the first loses least.</summary>
+/// <summary>A method of recovering a cluster, in order of increasing data loss.</summary>
 public enum EtcdRecoveryWay
 {
-    /// <summary>Bring the members' hosts, kubelets and etcds up again: their data is there, or may be.</summary>
+    /// <summary>Start the members' hosts, kubelets and etcd again. Their data is, or may be, intact.</summary>
     Start,
 
-    /// <summary>Let a member copy its data from the others, which serve: <c>Repair-EtcdMember</c>.</summary>
+    /// <summary>Replace a member's data with a copy from the healthy members: <c>Repair-EtcdMember</c>.</summary>
     Repair,
 
-    /// <summary>Make the cluster anew of the data one member still has: <c>Restore-EtcdCluster -FromMember</c>.</summary>
+    /// <summary>Re-create the cluster from the data of one surviving member: <c>Restore-EtcdCluster -FromMember</c>.</summary>
     RestoreFromMember,
 
-    /// <summary>Make the cluster anew of a snapshot: <c>Restore-EtcdCluster -Snapshot</c>.</summary>
+    /// <summary>Re-create the cluster from a snapshot: <c>Restore-EtcdCluster -Snapshot</c>.</summary>
     RestoreFromSnapshot,
 
-    /// <summary>Nothing is there to go by.</summary>
+    /// <summary>No data is available to recover from.</summary>
     None,
 }

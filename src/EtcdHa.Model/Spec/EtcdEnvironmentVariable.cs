@@ -1,18 +1,20 @@
 namespace EtcdHa;
 
-/// <summary>An environment variable of the etcd container: a name and either a free-text value or the path of a field of the pod, such as
-/// <c>status.podIP</c>, which the kubelet looks up when it starts the pod. PowerShell converts a string <c>NAME=value</c>, of which only
-/// the first <c>=</c> separates, and a hashtable <c>@{ Name = 'POD_IP'; FieldPath = 'status.podIP' }</c>.</summary>
+/// <summary>
+/// An environment variable of the etcd container. It has either a literal value or the path of a pod field, such as <c>status.podIP</c>,
+/// which the kubelet resolves when it starts the pod. PowerShell converts a string <c>NAME=value</c> (split at the first <c>=</c>) or a
+/// hashtable <c>@{ Name = 'POD_IP'; FieldPath = 'status.podIP' }</c> to this type.
+/// </summary>
 public sealed record EtcdEnvironmentVariable
 {
-    /// <summary>Creates a variable without name, for PowerShell's conversion of a hashtable.</summary>
+    /// <summary>Creates an empty variable. PowerShell needs this constructor to convert a hashtable.</summary>
     public EtcdEnvironmentVariable()
     {
     }
 
     /// <summary>Creates a variable.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="value">Its value; may be empty.</param>
+    /// <param name="name">The variable's name.</param>
+    /// <param name="value">The value; may be empty.</param>
     public EtcdEnvironmentVariable(string name, string value)
     {
         Name = name;
@@ -31,12 +33,12 @@ public sealed record EtcdEnvironmentVariable
     /// <summary>The variable's name.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>The value; empty when <see cref="FieldPath"/> gives it.</summary>
+    /// <summary>The value; empty if <see cref="FieldPath"/> is set.</summary>
     public string Value { get; init; } = "";
 
-    /// <summary>The field of the pod whose value it takes (kubeadm's <c>valueFrom.fieldRef.fieldPath</c>), or null.</summary>
+    /// <summary>The pod field that supplies the value (kubeadm's <c>valueFrom.fieldRef.fieldPath</c>), or null.</summary>
     public string? FieldPath { get; init => field = string.IsNullOrEmpty(value) ? null : value; }
 
-    /// <summary><c>NAME=value</c>, or <c>NAME=(status.podIP)</c> for a field.</summary>
+    /// <summary>Returns <c>NAME=value</c>, or <c>NAME=(status.podIP)</c> for a pod field.</summary>
     public override string ToString() => FieldPath is null ? $"{Name}={Value}" : $"{Name}=({FieldPath})";
 }

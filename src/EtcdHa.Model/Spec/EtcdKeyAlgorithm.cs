@@ -1,7 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The key algorithm of every certificate, as kubeadm's <c>encryptionAlgorithm</c> names them (<c>RSA-2048</c> …
-/// <c>ECDSA-P384</c>; P-384 needs kubeadm 1.34 or newer).</summary>
+/// <summary>
+/// The key algorithm of all certificates. The values correspond to kubeadm's <c>encryptionAlgorithm</c> (<c>RSA-2048</c> to
+/// <c>ECDSA-P384</c>). P-384 needs kubeadm 1.34 or later.
+/// </summary>
 public enum EtcdKeyAlgorithm
 {
     /// <summary>RSA, 2048 bits: kubeadm's default.</summary>

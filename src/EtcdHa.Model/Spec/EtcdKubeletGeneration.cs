@@ -1,21 +1,27 @@
 namespace EtcdHa;
 
-/// <summary>How the kubelet is told to run static pods: the documented page as it was when a Kubernetes version was new.</summary>
+/// <summary>
+/// The style of kubelet configuration for running static pods. Each value follows the kubeadm guide of a Kubernetes version.
+/// </summary>
 public enum EtcdKubeletGeneration
 {
-    /// <summary>The one that fits the kubelet found on the host; never in a result.</summary>
+    /// <summary>Selects the generation from the kubelet version on the host. Results never have this value.</summary>
     Auto,
 
-    /// <summary>The page of Kubernetes 1.13: flags, with <c>--allow-privileged</c>, which kubelet 1.15 removed.</summary>
+    /// <summary>
+    /// The kubeadm guide for Kubernetes 1.13: flags, including <c>--allow-privileged</c>, which was removed in kubelet 1.15.
+    /// </summary>
     Flags113,
 
-    /// <summary>The page of Kubernetes 1.15: flags, with <c>--cgroup-driver</c>.</summary>
+    /// <summary>The kubeadm guide for Kubernetes 1.15: flags, including <c>--cgroup-driver</c>.</summary>
     Flags115,
 
-    /// <summary>The page of Kubernetes 1.23: flags, with <c>--container-runtime=remote</c>, which kubelet 1.27 removed, and its
-    /// endpoint.</summary>
+    /// <summary>
+    /// The kubeadm guide for Kubernetes 1.23: flags, including the runtime endpoint and <c>--container-runtime=remote</c>, which was
+    /// removed in kubelet 1.27.
+    /// </summary>
     Flags123,
 
-    /// <summary>The page since Kubernetes 1.27: a KubeletConfiguration file.</summary>
+    /// <summary>The kubeadm guide for Kubernetes 1.27 and later: a KubeletConfiguration file.</summary>
     ConfigFile,
 }

@@ -1,7 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>How the kubelet of the hosts is configured. A property that is null has its default; in the options of a member, it has the
-/// value of the topology.</summary>
+/// <summary>
+/// The kubelet options of the hosts. A null property uses its default. In a member's options, a null property inherits the topology's
+/// value.
+/// </summary>
 public sealed record EtcdKubeletOptions
 {
     /// <summary>The systemd drop-in. Default: /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf.</summary>

@@ -1,19 +1,22 @@
 namespace EtcdHa;
 
-/// <summary>One etcd member: its name, the address its peers and clients use, and how its host is reached. PowerShell converts a string
-/// <c>infra0=10.0.0.6</c>; a name alone equals every member of that name, so that <c>Where-Object Member -eq infra0</c> finds it.</summary>
+/// <summary>
+/// One etcd member: its name, the address that peers and clients use, and the SSH target of its host. PowerShell converts a string
+/// <c>infra0=10.0.0.6</c> to this type. A member with only a name equals any member with that name, so
+/// <c>Where-Object Member -eq infra0</c> works.
+/// </summary>
 public sealed record EtcdMember
 {
     /// <summary>Creates a member.</summary>
-    /// <param name="name">The etcd member's and kubeadm node's name: an RFC 1123 subdomain in lower case.</param>
-    /// <param name="address">IPv4 or IPv6 address of the host, as its peers reach it.</param>
+    /// <param name="name">The name of the etcd member and the kubeadm node: a lower-case RFC 1123 subdomain.</param>
+    /// <param name="address">The IPv4 or IPv6 address that peers use to reach the host.</param>
     public EtcdMember(string name, string address)
     {
         Name = name;
         Address = address;
     }
 
-    /// <summary>Creates a member from <c>name=address</c>, or a name to compare with.</summary>
+    /// <summary>Creates a member from <c>name=address</c>, or from only a name for use in comparisons.</summary>
     /// <param name="nameAndAddress">The text; without <c>=</c> it is a name.</param>
     public EtcdMember(string nameAndAddress)
     {
@@ -28,32 +31,39 @@ public sealed record EtcdMember
     /// <summary>IPv4 or IPv6 address, in canonical form, without brackets.</summary>
     public string Address { get; init; }
 
-    /// <summary>DNS name by which peers and clients reach the host, in the advertised URLs, <c>initial-cluster</c> and the certificates;
-    /// the member listens on <see cref="Address"/>, as etcd's listeners take addresses only. Null: the address everywhere.</summary>
+    /// <summary>
+    /// The DNS name that peers and clients use to reach the host. It appears in the advertised URLs, <c>initial-cluster</c> and the
+    /// certificates. The member still listens on <see cref="Address"/>, because etcd listens only on IP addresses. If null, the address is
+    /// used everywhere.
+    /// </summary>
     public string? DnsName { get; init; }
 
-    /// <summary>How the host is reached over SSH; null: the address, with the topology's SSH settings.</summary>
+    /// <summary>The SSH target of the host. If null, the address is used with the topology's SSH settings.</summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
-    /// <summary>Client port; null: the topology's.</summary>
+    /// <summary>The client port; null to use the topology's client port.</summary>
     public int? ClientPort { get; init; }
 
-    /// <summary>Peer port; null: the topology's.</summary>
+    /// <summary>The peer port; null to use the topology's peer port.</summary>
     public int? PeerPort { get; init; }
 
-    /// <summary>Metrics and probe port on loopback; null: the topology's.</summary>
+    /// <summary>The loopback port for metrics and probes; null to use the topology's metrics port.</summary>
     public int? MetricsPort { get; init; }
 
-    /// <summary>More SANs of this member's server certificate.</summary>
+    /// <summary>Additional SANs for this member's server certificate.</summary>
     public IReadOnlyList<string> ServerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>More SANs of this member's peer certificate.</summary>
+    /// <summary>Additional SANs for this member's peer certificate.</summary>
     public IReadOnlyList<string> PeerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Extra etcd arguments of this member, after the topology's and in place of those of the same name.</summary>
+    /// <summary>
+    /// Extra etcd arguments for this member. They follow the topology's extra arguments and override those with the same name.
+    /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdNameValue>();
 
-    /// <summary>Extra environment variables of this member's etcd container, in place of the topology's of the same name.</summary>
+    /// <summary>
+    /// Extra environment variables for this member's etcd container. They override the topology's variables with the same name.
+    /// </summary>
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
@@ -65,14 +75,14 @@ public sealed record EtcdMember
         Name, Address, DnsName, SshTarget, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs, Kubelet,
     ];
 
-    /// <summary>Whether all is the same; where one is a name only, whether the names are.</summary>
+    /// <summary>Compares all properties, or only the names if either member has no address.</summary>
     public bool Equals(EtcdMember? other) => other is not null && (Address.Length == 0 || other.Address.Length == 0
         ? Name.Equals(other.Name, StringComparison.OrdinalIgnoreCase)
         : Values.SequenceEqual(other.Values));
 
-    /// <summary>That of the name.</summary>
+    /// <summary>Returns the case-insensitive hash code of the name.</summary>
     public override int GetHashCode() => StringComparer.OrdinalIgnoreCase.GetHashCode(Name);
 
-    /// <summary>The member's name.</summary>
+    /// <summary>Returns the member's name.</summary>
     public override string ToString() => Name;
 }

@@ -1,25 +1,29 @@
 namespace EtcdHa;
 
-/// <summary>What a member will be called and where it will be reached, known before it exists.</summary>
+/// <summary>The IDs and URLs that a member will have, computed from the topology before the member exists.</summary>
 public sealed record EtcdMemberIdentity : EtcdMemberResult
 {
-    /// <summary>The member's ID in lower-case hex without padding, as etcdctl prints it; null while the initial-cluster-token is still to
-    /// be made. A member that was added to a running cluster has another one, which nobody can compute.</summary>
+    /// <summary>
+    /// The member ID in lower-case hex without padding, as etcdctl prints it; null if the initial-cluster-token has not been generated yet.
+    /// A member that is added to a running cluster gets a different ID, which cannot be predicted.
+    /// </summary>
     public string? MemberId { get; init; }
 
-    /// <summary>The ID of the cluster these members found, in lower-case hex without padding; null while the token is still to be
-    /// made.</summary>
+    /// <summary>
+    /// The ID of the cluster that these members bootstrap, in lower-case hex without padding; null if the initial-cluster-token has not
+    /// been generated yet.
+    /// </summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>Where its peers reach it.</summary>
+    /// <summary>The URL that peers use to reach the member.</summary>
     public required string PeerUrl { get; init; }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The URL that clients use to reach the member.</summary>
     public required string ClientUrl { get; init; }
 
-    /// <summary>Where the kubelet's probes and monitoring reach it, on the host itself by default.</summary>
+    /// <summary>The URL for the kubelet's probes and for monitoring. By default, it is reachable only from the host itself.</summary>
     public required string MetricsUrl { get; init; }
 
-    /// <summary>The image its manifest names.</summary>
+    /// <summary>The image in the member's manifest.</summary>
     public required string Image { get; init; }
 }

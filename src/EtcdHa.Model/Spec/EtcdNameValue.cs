@@ -1,7 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>One extra argument or environment variable of etcd: a name and a free-text value. PowerShell converts a string
-/// <c>name=value</c>; only the first <c>=</c> separates.</summary>
+/// <summary>
+/// The name and value of an extra etcd argument or environment variable. PowerShell converts a string <c>name=value</c> to this type by
+/// splitting it at the first <c>=</c>.
+/// </summary>
 public sealed record EtcdNameValue
 {
     /// <summary>Creates a pair.</summary>
@@ -29,6 +31,6 @@ public sealed record EtcdNameValue
     /// <summary>The value; may be empty.</summary>
     public string Value { get; }
 
-    /// <summary><c>name=value</c>.</summary>
+    /// <summary>Returns <c>name=value</c>.</summary>
     public override string ToString() => $"{Name}={Value}";
 }

@@ -1,8 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>What can be said about SSH for one host (<see cref="EtcdSshTarget"/>) and for all of a topology
-/// (<see cref="EtcdSshSettings"/>). What a host leaves null is the topology's; what that leaves null, too, is what <c>~/.ssh/config</c>
-/// says, then OpenSSH's default.</summary>
+/// <summary>
+/// The SSH options for one host (<see cref="EtcdSshTarget"/>) or for all hosts of a topology (<see cref="EtcdSshSettings"/>). A null option
+/// of a host falls back to the topology, then to <c>~/.ssh/config</c>, then to OpenSSH's default.
+/// </summary>
 public abstract record EtcdSshOptions
 {
     /// <summary>The user to log in as; by default the current user.</summary>
@@ -15,21 +16,24 @@ public abstract record EtcdSshOptions
     /// is the home directory.</summary>
     public IReadOnlyList<string>? IdentityFile { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>OpenSSH user certificates, each for one of the keys; <c>&lt;identity file&gt;-cert.pub</c> is tried without being named, as
-    /// ssh does.</summary>
+    /// <summary>
+    /// OpenSSH user certificates for the private keys. As with ssh, <c>&lt;identity file&gt;-cert.pub</c> is tried automatically.
+    /// </summary>
     public IReadOnlyList<string>? CertificateFile { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>True: an agent's keys are tried only where an identity file or certificate names them.</summary>
+    /// <summary>Whether to use only those ssh-agent keys that match an identity file or certificate.</summary>
     public bool? IdentitiesOnly { get; init; }
 
-    /// <summary>The ssh-agent: path of its socket or pipe, <c>none</c>, or <c>SSH_AUTH_SOCK</c> for the one that variable names; by default
-    /// that one, and on Windows OpenSSH's pipe.</summary>
+    /// <summary>
+    /// The ssh-agent: the path of its socket or pipe, <c>none</c>, or <c>SSH_AUTH_SOCK</c> to read the path from that environment variable.
+    /// The default is <c>SSH_AUTH_SOCK</c>, and on Windows the pipe of the OpenSSH agent.
+    /// </summary>
     public string? IdentityAgent { get; init; }
 
     /// <summary>known_hosts files; by default <c>~/.ssh/known_hosts</c> and <c>/etc/ssh/ssh_known_hosts</c>.</summary>
     public IReadOnlyList<string>? KnownHostsFile { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>What is done with an unknown host key; by default <see cref="EtcdHostKeyPolicy.Strict"/>.</summary>
+    /// <summary>How to handle an unknown host key; by default <see cref="EtcdHostKeyPolicy.Strict"/>.</summary>
     public EtcdHostKeyPolicy? HostKeyPolicy { get; init; }
 
     /// <summary>Time allowed to connect and log in; by default 30 seconds.</summary>
@@ -38,13 +42,15 @@ public abstract record EtcdSshOptions
     /// <summary>Time allowed for one command on a host; by default each step's own limit.</summary>
     public TimeSpan? CommandTimeout { get; init; }
 
-    /// <summary>How commands become root on a host; by default <see cref="EtcdSudoMode.Auto"/>.</summary>
+    /// <summary>How commands get root privileges on a host; by default <see cref="EtcdSudoMode.Auto"/>.</summary>
     public EtcdSudoMode? SudoMode { get; init; }
 
-    /// <summary>Hosts that lead there, the first hop first; empty: none; by default ssh_config's ProxyJump. Keys, known_hosts and policy of
-    /// a topology count for them too, user and port do not.</summary>
+    /// <summary>
+    /// The jump hosts, starting with the first hop; empty for a direct connection. The default is ProxyJump from ssh_config. Jump hosts
+    /// inherit the topology's keys, known_hosts files and host key policy, but not its user or port.
+    /// </summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHost { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>True: algorithms that are broken or weak (SHA-1, CBC, 3DES) are offered too, last.</summary>
+    /// <summary>Whether to also offer weak or broken algorithms (SHA-1, CBC, 3DES), with the lowest priority.</summary>
     public bool? AllowWeakAlgorithms { get; init; }
 }

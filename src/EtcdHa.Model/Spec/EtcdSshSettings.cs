@@ -1,21 +1,23 @@
 namespace EtcdHa;
 
-/// <summary>SSH settings a topology's hosts have in common. Null means what <c>~/.ssh/config</c> says, then OpenSSH's default.</summary>
+/// <summary>
+/// The SSH settings shared by all hosts of a topology. A null setting falls back to <c>~/.ssh/config</c>, then to OpenSSH's default.
+/// </summary>
 public sealed record EtcdSshSettings : EtcdSshOptions
 {
-    /// <summary>Creates settings that leave everything to OpenSSH's configuration.</summary>
+    /// <summary>Creates empty settings, so that OpenSSH's configuration applies.</summary>
     public EtcdSshSettings()
     {
     }
 
-    /// <summary>Creates the settings of a target, for any host.</summary>
-    /// <param name="target">Its host name and secrets are left out.</param>
+    /// <summary>Creates shared settings from the options of a target.</summary>
+    /// <param name="target">The target to copy. Its host name and secrets are not copied.</param>
     public EtcdSshSettings(EtcdSshTarget target)
         : base(target)
     {
     }
 
-    /// <summary>The settings that are given: <c>UserName=ubuntu; JumpHost=bastion</c>.</summary>
+    /// <summary>Returns the settings that have a value, such as <c>UserName=ubuntu; JumpHost=bastion</c>.</summary>
     public override string ToString() => string.Join("; ", typeof(EtcdSshOptions).GetProperties()
         .Select(property => (property.Name, Value: property.GetValue(this)))
         .Where(setting => setting.Value is not null).Select(setting => $"{setting.Name}={setting.Value}"));

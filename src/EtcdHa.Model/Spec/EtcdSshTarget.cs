@@ -13,8 +13,8 @@ public sealed record EtcdSshTarget : EtcdSshOptions
 
     /// <summary>Creates a target for a host.</summary>
     /// <param name="hostName">IPv4 or IPv6 address or DNS name.</param>
-    /// <param name="port">TCP port, 1 to 65535, or null for the topology's, ssh_config's or 22.</param>
-    /// <param name="userName">The user to log in as, or null for the topology's, ssh_config's or the current user.</param>
+    /// <param name="port">The TCP port, 1 to 65535. Null falls back to the topology, then ssh_config, then 22.</param>
+    /// <param name="userName">The user to log in as. Null falls back to the topology, then ssh_config, then the current user.</param>
     public EtcdSshTarget(string hostName, int? port, string? userName)
     {
         HostName = hostName;
@@ -49,27 +49,33 @@ public sealed record EtcdSshTarget : EtcdSshOptions
         Port = port is null ? null : number;
     }
 
-    /// <summary>IPv4 or IPv6 address (without brackets) or DNS name, or a name that <c>~/.ssh/config</c> gives a HostName.</summary>
+    /// <summary>An IPv4 or IPv6 address (without brackets), a DNS name, or a host alias from <c>~/.ssh/config</c>.</summary>
     public string HostName { get; init; }
 
-    /// <summary>For <see cref="EtcdHostKeyPolicy.Pinned"/>: <c>SHA256:…</c> as <c>ssh-keygen -lf</c> prints it.</summary>
+    /// <summary>
+    /// The host key fingerprint for <see cref="EtcdHostKeyPolicy.Pinned"/>: <c>SHA256:…</c>, as <c>ssh-keygen -lf</c> prints it.
+    /// </summary>
     public string? HostKeyFingerprint { get; init; }
 
-    /// <summary>The login password of <see cref="EtcdSshOptions.UserName"/>; null: no password is tried. In memory only: no topology file
-    /// holds it.</summary>
+    /// <summary>
+    /// The login password of <see cref="EtcdSshOptions.UserName"/>; null to skip password authentication. The password is kept in memory
+    /// and never written to a topology file.
+    /// </summary>
     public SecureString? Password { get; init; }
 
-    /// <summary>What sudo asks for; null: <see cref="Password"/>. In memory only.</summary>
+    /// <summary>The sudo password; null to use <see cref="Password"/>. Kept in memory only.</summary>
     public SecureString? SudoPassword { get; init; }
 
-    /// <summary>The passphrase of encrypted identity files; null: asked for when one is needed. In memory only.</summary>
+    /// <summary>The passphrase of encrypted identity files; null to prompt when needed. Kept in memory only.</summary>
     public SecureString? KeyPassphrase { get; init; }
 
-    /// <summary>OpenSSH configuration file that is read for this host; <c>none</c>: no file; null: <c>~/.ssh/config</c>, then
-    /// the system's.</summary>
+    /// <summary>
+    /// The OpenSSH configuration file for this host, or <c>none</c> to read no file. If null, <c>~/.ssh/config</c> is read, then the
+    /// system-wide file.
+    /// </summary>
     public string? ConfigFile { get; init; }
 
-    /// <summary><c>[user@]host[:port]</c>; the port only when it is given.</summary>
+    /// <summary>Returns <c>[user@]host[:port]</c>. The port is included only if it was specified.</summary>
     public override string ToString()
     {
         string user = UserName is null ? "" : UserName + "@";

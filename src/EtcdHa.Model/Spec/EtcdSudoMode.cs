@@ -1,17 +1,19 @@
 namespace EtcdHa;
 
-/// <summary>How commands on a host become root.</summary>
+/// <summary>How commands get root privileges on a host.</summary>
 public enum EtcdSudoMode
 {
-    /// <summary>Root needs nothing; others use <c>sudo -n</c>, and the sudo password if one was given and sudo asks for it.</summary>
+    /// <summary>
+    /// The root user runs commands directly. Other users use <c>sudo -n</c>, or the sudo password if sudo requires it and it was given.
+    /// </summary>
     Auto,
 
-    /// <summary><c>sudo -n</c> only: a sudo that asks for a password is an error, even if one was given.</summary>
+    /// <summary>Only <c>sudo -n</c> is used. If sudo requires a password, the command fails, even if a password was given.</summary>
     NonInteractive,
 
     /// <summary>The sudo password is given on sudo's standard input.</summary>
     Password,
 
-    /// <summary>No sudo: the user who logs in must have the rights.</summary>
+    /// <summary>sudo is not used. The login user must already have the required privileges.</summary>
     None,
 }

@@ -1,7 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>A whole etcd cluster as wanted: its members and everything they have in common. Made by <c>New-EtcdTopology</c> or
-/// <c>Import-EtcdTopology</c>, which validate it; every later step takes it.</summary>
+/// <summary>
+/// The desired state of an etcd cluster: its members and their shared settings. <c>New-EtcdTopology</c> and <c>Import-EtcdTopology</c>
+/// create and validate a topology, and all later steps take it as input.
+/// </summary>
 public sealed record EtcdTopology
 {
     /// <summary>kubeadm's default certificates directory.</summary>
@@ -10,7 +12,7 @@ public sealed record EtcdTopology
     /// <summary>kubeadm's default data directory.</summary>
     public const string DefaultDataDirectory = "/var/lib/etcd";
 
-    /// <summary>The folder of static pod manifests the page's kubelet reads.</summary>
+    /// <summary>The static pod manifest folder that the kubeadm guide configures for the kubelet.</summary>
     public const string DefaultManifestDirectory = "/etc/kubernetes/manifests";
 
     /// <summary>kubeadm's default image repository since 1.25.</summary>
@@ -19,26 +21,32 @@ public sealed record EtcdTopology
     /// <summary>The value of <see cref="CaKeyHost"/> that keeps the CA key off every host.</summary>
     public const string NoCaKeyHost = "none";
 
-    /// <summary>What people call the cluster; null: its members' names. Nothing on the hosts depends on it.</summary>
+    /// <summary>The display name of the cluster; if null, the member names are shown. Nothing on the hosts depends on this name.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The file it was read from, absolute; null: none. The staging folder lies beside it unless another one is named.</summary>
+    /// <summary>
+    /// The absolute path of the file that the topology was read from, or null. By default, the staging folder is next to this file.
+    /// </summary>
     public string? Path { get; init; }
 
-    /// <summary>The members, in the order of <c>initial-cluster</c>. The first one is the page's HOST0.</summary>
+    /// <summary>The members, in the order of <c>initial-cluster</c>. The first member is HOST0 in the kubeadm guide.</summary>
     public required IReadOnlyList<EtcdMember> Members { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>Kubernetes version <c>vX.Y.Z</c>: it chooses the etcd image, its flags and the manifest's shape.</summary>
+    /// <summary>
+    /// The Kubernetes version, <c>vX.Y.Z</c>. It determines the etcd image, the etcd flags and the structure of the manifest.
+    /// </summary>
     public required string KubernetesVersion { get; init; }
 
-    /// <summary>kubeadm API version, such as <c>v1beta4</c>. Null: the newest that kubeadm of <see cref="KubernetesVersion"/> reads; a
-    /// validated topology names it.</summary>
+    /// <summary>
+    /// The kubeadm API version, such as <c>v1beta4</c>. Null selects the latest API version that kubeadm supports for
+    /// <see cref="KubernetesVersion"/>. Never null in a validated topology.
+    /// </summary>
     public string? KubeadmApiVersion { get; init; }
 
     /// <summary>Image repository; the image is <c>&lt;repository&gt;/etcd:&lt;tag&gt;</c>. Null: kubeadm's default.</summary>
     public string? ImageRepository { get; init; }
 
-    /// <summary>etcd image tag, taken literally. Null: the tag kubeadm has for the Kubernetes version.</summary>
+    /// <summary>The etcd image tag, used exactly as given. Null selects kubeadm's default tag for the Kubernetes version.</summary>
     public string? ImageTag { get; init; }
 
     /// <summary>etcd's data directory on the hosts, absolute.</summary>
@@ -47,16 +55,16 @@ public sealed record EtcdTopology
     /// <summary>Certificates directory on the hosts, absolute.</summary>
     public string CertificatesDirectory { get; init; } = DefaultCertificatesDirectory;
 
-    /// <summary>Client port of members that name none.</summary>
+    /// <summary>The default client port of the members.</summary>
     public int ClientPort { get; init; } = 2379;
 
-    /// <summary>Peer port of members that name none.</summary>
+    /// <summary>The default peer port of the members.</summary>
     public int PeerPort { get; init; } = 2380;
 
-    /// <summary>Metrics and probe port, on loopback, of members that name none.</summary>
+    /// <summary>The default loopback port of the members for metrics and probes.</summary>
     public int MetricsPort { get; init; } = 2381;
 
-    /// <summary>Key algorithm of the CA and of every leaf.</summary>
+    /// <summary>The key algorithm of the CA and of every leaf certificate.</summary>
     public EtcdKeyAlgorithm KeyAlgorithm { get; init; } = EtcdKeyAlgorithm.Rsa2048;
 
     /// <summary>Validity of leaf certificates; kubeadm's default is 8760 h.</summary>
@@ -65,40 +73,48 @@ public sealed record EtcdTopology
     /// <summary>Validity of the CA; kubeadm's default is 87600 h.</summary>
     public TimeSpan CaCertificateValidity { get; init; } = TimeSpan.FromHours(87600);
 
-    /// <summary>The member whose host has the CA's private key, or <c>none</c>. Null: not decided. A first build then chooses the first
-    /// member and records it; an existing cluster keeps the key where it is, and no host gets a copy.</summary>
+    /// <summary>
+    /// The member whose host has the CA's private key, or <c>none</c>. If null, the first installation selects the first member and records
+    /// that choice. An existing cluster then keeps the key where it is, and no host gets a copy.
+    /// </summary>
     public string? CaKeyHost { get; init; }
 
     /// <summary>How the kubelet of every host is configured.</summary>
     public EtcdKubeletOptions Kubelet { get; init; } = new();
 
-    /// <summary>True if the workstation reaches etcd's ports only through the SSH connection of each host.</summary>
+    /// <summary>Whether the workstation reaches etcd's ports only through the SSH connection to each host.</summary>
     public bool ThroughSsh { get; init; }
 
-    /// <summary>How long etcd may take to become healthy after its start before the kubelet starts it anew (the startup probe); kubeadm's
-    /// <c>controlPlaneComponentHealthCheck</c>, 4 min by default.</summary>
+    /// <summary>
+    /// How long etcd may take to become healthy before the kubelet's startup probe restarts it. This is kubeadm's
+    /// <c>controlPlaneComponentHealthCheck</c>; the default is 4 minutes.
+    /// </summary>
     public TimeSpan HealthCheckTimeout { get; init; } = TimeSpan.FromMinutes(4);
 
-    /// <summary>Extra etcd arguments, after the page's own, duplicates kept.</summary>
+    /// <summary>Extra etcd arguments, added after the arguments from the kubeadm guide. Duplicates are kept.</summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdNameValue>();
 
     /// <summary>Extra environment variables of the etcd container.</summary>
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
-    /// <summary>More SANs of every member's server certificate.</summary>
+    /// <summary>Additional SANs for every member's server certificate.</summary>
     public IReadOnlyList<string> ServerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>More SANs of every member's peer certificate.</summary>
+    /// <summary>Additional SANs for every member's peer certificate.</summary>
     public IReadOnlyList<string> PeerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary><c>initial-cluster-token</c>, or null to leave it out as the documented page does. Unique per build by default: two builds
-    /// on the same addresses with the same token share member and cluster IDs, and a stale data directory then joins the new
-    /// cluster.</summary>
+    /// <summary>
+    /// The <c>initial-cluster-token</c>, or null to omit it as the kubeadm guide does. By default, each installation gets a unique token.
+    /// Two installations with the same addresses and token have the same member and cluster IDs, so a stale data directory could join the
+    /// new cluster.
+    /// </summary>
     public string? InitialClusterToken { get; init; }
 
-    /// <summary>True when the token was made up by <c>New-EtcdTopology</c> and not given; a staging folder that already belongs to the same
-    /// members then keeps its own token, so that a second run writes the same bytes.</summary>
+    /// <summary>
+    /// Whether <c>New-EtcdTopology</c> generated the token. If so, a staging folder that already belongs to the same members keeps its
+    /// existing token, so that a second run writes identical files.
+    /// </summary>
     public bool IsTokenGenerated { get; init; }
 
     /// <summary>The cluster's ID, in lower-case hex as etcdctl prints it. It is recorded when the first build becomes healthy, and a restore
@@ -106,7 +122,7 @@ public sealed record EtcdTopology
     /// cluster has not been built yet.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>SSH settings of members whose target names none; its host name is not used.</summary>
+    /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
 
     /// <summary>The control plane hosts, whose API servers use this cluster. <c>Copy-EtcdClientFiles</c> adds the hosts that it copies to.
@@ -119,10 +135,10 @@ public sealed record EtcdTopology
     /// <summary>The schedule of the backups that the hosts take. Null: the schedule that the staging folder has recorded, if any.</summary>
     public EtcdBackupScheduleSettings? BackupSchedule { get; init; }
 
-    /// <summary>True if <see cref="CaKeyHost"/> names the member.</summary>
+    /// <summary>Returns whether <see cref="CaKeyHost"/> names the member.</summary>
     /// <param name="member">A member of this topology.</param>
     public bool HoldsCaKey(EtcdMember member) => CaKeyHost is not (null or NoCaKeyHost) && CaKeyHost == member?.Name;
 
-    /// <summary>Its name, or the members' names, joined by commas.</summary>
+    /// <summary>Returns the topology's name, or the comma-separated member names if it has no name.</summary>
     public override string ToString() => Name ?? string.Join(',', Members.Select(m => m.Name));
 }

@@ -1,22 +1,28 @@
 namespace EtcdHa;
 
-/// <summary>How a cluster is, by the arithmetic of its quorum: of n members that vote, n / 2 + 1 must serve. The gravest is the last, so
-/// that clusters sort by it.</summary>
+/// <summary>
+/// The health of a cluster, based on its quorum: n / 2 + 1 of n voting members must be healthy. The values are in order of increasing
+/// severity, so clusters can be sorted by state.
+/// </summary>
 public enum EtcdClusterState
 {
-    /// <summary>Every member serves, one more may fail, and nothing else is wrong.</summary>
+    /// <summary>All members are healthy, the cluster tolerates another failure, and there are no other problems.</summary>
     Ok,
 
-    /// <summary>One more member may fail, but something is not as it should be; the reason says what.</summary>
+    /// <summary>The cluster tolerates another failure but has a problem, which Reason describes.</summary>
     Degraded,
 
-    /// <summary>It answers, but one more loss stops it, or an alarm has stopped its writes already. A cluster of one or two members always
-    /// is.</summary>
+    /// <summary>
+    /// The cluster has quorum but cannot tolerate another failure, or an alarm is blocking writes. A cluster of one or two members is
+    /// always at risk.
+    /// </summary>
     AtRisk,
 
-    /// <summary>Whether it answers could not be told, or not in time, or another cluster answered.</summary>
+    /// <summary>The quorum state could not be determined, the check timed out, or a different cluster responded.</summary>
     Unknown,
 
-    /// <summary>It does not answer: too few members serve, or one that was reached has no leader and no other serves.</summary>
+    /// <summary>
+    /// The cluster has lost quorum: too few members are healthy, or a reachable member has no leader and no other member is healthy.
+    /// </summary>
     NoQuorum,
 }

@@ -1,70 +1,72 @@
 namespace EtcdHa;
 
-/// <summary>How a whole cluster is, in a row.</summary>
+/// <summary>A summary of the status of one cluster.</summary>
 public sealed record EtcdClusterStatus
 {
-    /// <summary>The topology that was asked for.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public EtcdTopology Topology => Quorum.Topology;
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>What it is called: its topology's name, or its members'.</summary>
+    /// <summary>The name of the topology, or the member names if the topology has no name.</summary>
     public string Cluster => Topology.ToString();
 
-    /// <summary>How it is.</summary>
+    /// <summary>The overall health of the cluster.</summary>
     public required EtcdClusterState State { get; init; }
 
-    /// <summary>Its members, and what one more loss would mean.</summary>
+    /// <summary>The cluster's members and quorum status.</summary>
     public required EtcdQuorum Quorum { get; init; }
 
-    /// <summary>How many members that vote serve.</summary>
+    /// <summary>The number of healthy voting members.</summary>
     public int Healthy => Quorum.Serving;
 
-    /// <summary>How many members vote.</summary>
+    /// <summary>The number of voting members.</summary>
     public int Voters => Quorum.Voters;
 
-    /// <summary>How many more may fail before it stops answering.</summary>
+    /// <summary>How many more members can fail before the cluster loses quorum.</summary>
     public int SpareFailures => Quorum.SpareFailures;
 
-    /// <summary>The leader's name; null when there is none, or nobody told.</summary>
+    /// <summary>The name of the leader; null if there is no leader or no member reported one.</summary>
     public string? Leader => Quorum.Leader;
 
-    /// <summary>The versions of etcd that its members run.</summary>
+    /// <summary>The etcd versions that the members run.</summary>
     public IReadOnlyList<string> Versions { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>What etcd's maintainers say against these versions.</summary>
+    /// <summary>The etcd maintainers' advisories for the running versions.</summary>
     public IReadOnlyList<string> Advisories { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Size in bytes of the database that is nearest to its quota; null when nobody told.</summary>
+    /// <summary>The size in bytes of the database that is closest to its quota; null if no member reported a size.</summary>
     public long? DbSize { get; init; }
 
-    /// <summary>The quota of that database in bytes.</summary>
+    /// <summary>The quota in bytes of the database that <see cref="DbSize"/> refers to.</summary>
     public long? DbSizeQuota { get; init; }
 
-    /// <summary>How many entries the member that is furthest behind has not applied; null when nobody told.</summary>
+    /// <summary>The number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
     public ulong? Lag { get; init; }
 
-    /// <summary>When the first certificate ends, UTC: of the CA, of the API servers, and of those that the members show clients and each
-    /// other. <c>Get-EtcdCertificate</c> shows all. Null if it is unknown.</summary>
+    /// <summary>
+    /// The earliest expiry time, in UTC, of the CA, the API servers' client certificates, and the members' server and peer certificates;
+    /// null if unknown. <c>Get-EtcdCertificate</c> lists all certificates.
+    /// </summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
-    /// <summary>True when the topology lists control plane hosts and the API server's certificate was checked on each.</summary>
+    /// <summary>Whether the topology lists control plane hosts and the API server's certificate was checked on each of them.</summary>
     public bool IsControlPlaneChecked { get; init; }
 
-    /// <summary>When the newest verified backup was taken, UTC; null when there is none, or no folder was named.</summary>
+    /// <summary>When the newest verified backup was taken, in UTC; null if there is none or no backup folder was specified.</summary>
     public DateTimeOffset? VerifiedBackup { get; init; }
 
-    /// <summary>How the backups go that the hosts take by themselves; null where none does, or the hosts were not asked.</summary>
+    /// <summary>The status of the scheduled backups; null if no host has a schedule or the hosts were not queried.</summary>
     public EtcdBackupSchedule? BackupSchedule { get; init; }
 
-    /// <summary>The alarms that are raised, such as <c>NOSPACE</c>: with one the cluster takes no writes.</summary>
+    /// <summary>The active alarms, such as <c>NOSPACE</c>. The cluster rejects writes while an alarm is active.</summary>
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>Members that were added and do not vote yet, or have never started.</summary>
     public IReadOnlyList<string> PendingMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>What is not as it should be, the gravest first.</summary>
+    /// <summary>Descriptions of the cluster's problems, most severe first.</summary>
     public IReadOnlyList<string> Problems { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The problems in one line; empty when there is none.</summary>
@@ -73,9 +75,9 @@ public sealed record EtcdClusterStatus
     /// <summary>What the status does not cover. A note does not change <see cref="State"/>.</summary>
     public IReadOnlyList<string> Notes { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>When it was asked, UTC.</summary>
+    /// <summary>When the cluster was queried, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>Cluster and state.</summary>
+    /// <summary>Returns the cluster name and the state.</summary>
     public override string ToString() => $"{Cluster}: {State}";
 }

@@ -1,17 +1,17 @@
 namespace EtcdHa;
 
-/// <summary>What the kubelet makes of a member's etcd on its host.</summary>
+/// <summary>The state of a member's etcd container on its host.</summary>
 public enum EtcdContainerState
 {
-    /// <summary>The host could not be looked at.</summary>
+    /// <summary>The host could not be inspected.</summary>
     Unknown,
 
-    /// <summary>There is no manifest, so that the kubelet starts none.</summary>
+    /// <summary>The host has no etcd manifest, so the kubelet does not start etcd.</summary>
     Absent,
 
-    /// <summary>The manifest is there and no etcd runs: it is about to start, or fails at each start.</summary>
+    /// <summary>The manifest exists, but etcd is not running. etcd is about to start or is crash-looping.</summary>
     Starting,
 
-    /// <summary>It runs.</summary>
+    /// <summary>etcd is running.</summary>
     Running,
 }

@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The form of a V3 health report: etcdctl's <c>--write-out</c>.</summary>
+/// <summary>The format of a V3 health report, equivalent to etcdctl's <c>--write-out</c>.</summary>
 public enum EtcdHealthOutput
 {
-    /// <summary>A sentence an endpoint.</summary>
+    /// <summary>One sentence per endpoint.</summary>
     Simple,
 
     /// <summary>One line of JSON.</summary>

@@ -1,12 +1,14 @@
 namespace EtcdHa;
 
-/// <summary>What etcdctl would print and return for the endpoints asked. <see cref="ToString"/> is the whole text.</summary>
+/// <summary>
+/// The output and exit code that etcdctl would produce for the queried endpoints. <see cref="ToString"/> returns the full text.
+/// </summary>
 public sealed record EtcdHealthReport
 {
-    /// <summary>Whose words these are.</summary>
+    /// <summary>The etcdctl API version whose output the report reproduces.</summary>
     public required EtcdHealthStyle Style { get; init; }
 
-    /// <summary>The form; always <see cref="EtcdHealthOutput.Simple"/> for V2.</summary>
+    /// <summary>The output format; always <see cref="EtcdHealthOutput.Simple"/> for V2.</summary>
     public required EtcdHealthOutput Output { get; init; }
 
     /// <summary>Every line, in order.</summary>
@@ -15,12 +17,14 @@ public sealed record EtcdHealthReport
     /// <summary>The lines etcdctl writes to standard output.</summary>
     public required IReadOnlyList<string> OutputLines { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The lines etcdctl writes to standard error: V3's unhealthy endpoints and its last line. V2 writes none there.</summary>
+    /// <summary>
+    /// The lines that etcdctl writes to standard error: for V3, the unhealthy endpoints and the final line. Empty for V2.
+    /// </summary>
     public required IReadOnlyList<string> ErrorLines { get; init => field = IndexedList.Of(value); }
 
     /// <summary>etcdctl's exit code: 0 when all is healthy; else 1 for V3, 5 for V2.</summary>
     public required int ExitCode { get; init; }
 
-    /// <summary>The lines, separated by LF.</summary>
+    /// <summary>Returns the lines, separated by LF.</summary>
     public override string ToString() => string.Join('\n', Lines);
 }

@@ -1,14 +1,14 @@
 namespace EtcdHa;
 
-/// <summary>What a member is to its cluster.</summary>
+/// <summary>The Raft role of a member.</summary>
 public enum EtcdMemberRole
 {
-    /// <summary>It votes.</summary>
+    /// <summary>A voting member that follows the leader.</summary>
     Follower,
 
-    /// <summary>It votes and leads.</summary>
+    /// <summary>The voting member that leads the cluster.</summary>
     Leader,
 
-    /// <summary>It copies the data and does not vote.</summary>
+    /// <summary>A member that replicates the data but does not vote.</summary>
     Learner,
 }

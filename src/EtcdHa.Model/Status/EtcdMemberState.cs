@@ -1,41 +1,43 @@
 namespace EtcdHa;
 
-/// <summary>How a member of a cluster, or of its topology, is: each state has its own cmdlet that mends it.</summary>
+/// <summary>The state of a member of a cluster or topology. Each problem state has a cmdlet that fixes it.</summary>
 public enum EtcdMemberState
 {
-    /// <summary>It could not be asked.</summary>
+    /// <summary>The member could not be queried.</summary>
     Unknown,
 
-    /// <summary>It votes, and answers with the quorum behind it.</summary>
+    /// <summary>The member votes and answers linearizable reads.</summary>
     Serving,
 
-    /// <summary>It joined half: a learner that copies the data, or has it, and was not given its vote.</summary>
+    /// <summary>The join is incomplete: the member is a learner that is catching up or has not been promoted.</summary>
     Learning,
 
-    /// <summary>Stop-EtcdMember stopped it, and it has its data.</summary>
+    /// <summary>Stop-EtcdMember stopped the member. Its data is still on the host.</summary>
     Stopped,
 
-    /// <summary>It joined half: the cluster counts it, and nothing on its host starts it.</summary>
+    /// <summary>The join is incomplete: the member is in the member list, but its host is not configured to start it.</summary>
     NotStarted,
 
-    /// <summary>It joined half: its host starts it, and it has never come up.</summary>
+    /// <summary>The join is incomplete: the host tries to start the member, but the member has never come up.</summary>
     FailsToJoin,
 
-    /// <summary>It has its data and does not serve.</summary>
+    /// <summary>The member has its data but is unhealthy.</summary>
     Down,
 
-    /// <summary>Its data is gone, damaged or another member's: it cannot come back with it.</summary>
+    /// <summary>The member's data is missing, is damaged, or belongs to another member. The member cannot rejoin with this data.</summary>
     DataLost,
 
-    /// <summary>Its data is on a file system that is not mounted, or in another directory than the topology's. Do not repair it.</summary>
+    /// <summary>
+    /// The member's data is on an unmounted file system, or in a different directory than the topology specifies. Do not repair the member.
+    /// </summary>
     DataUnavailable,
 
-    /// <summary>The cluster does not have it any more; its host still has its data.</summary>
+    /// <summary>The member was removed from the cluster, but its data is still on the host.</summary>
     Removed,
 
-    /// <summary>The topology has it, and the cluster does not.</summary>
+    /// <summary>The member is in the topology but not in the cluster.</summary>
     NotAdded,
 
-    /// <summary>The cluster has it, and the topology does not.</summary>
+    /// <summary>The member is in the cluster but not in the topology.</summary>
     NotInTopology,
 }

@@ -1,56 +1,58 @@
 namespace EtcdHa;
 
-/// <summary>A member by the cluster's own list and by its host: how it is, and what mends it.</summary>
+/// <summary>The status of a member, based on the cluster's member list and the member's host, with the recommended fix.</summary>
 public sealed record EtcdMemberStatus
 {
-    /// <summary>The topology that was asked for.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The topology's member it is; null: the topology does not have it.</summary>
+    /// <summary>The matching member of the topology; null if the member is not in the topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>Its name; its ID where the topology does not have it and it has never started.</summary>
+    /// <summary>The member name, or the member ID if the member is not in the topology and has never started.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Its ID in lower-case hex; null when the cluster does not have it, or nobody told.</summary>
+    /// <summary>The member ID in lower-case hex; null if the member is not in the cluster or the ID is unknown.</summary>
     public string? MemberId { get; init; }
 
-    /// <summary>Where its peers reach it, by the cluster's list.</summary>
+    /// <summary>The peer URLs in the cluster's member list.</summary>
     public IReadOnlyList<string> PeerUrls { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>How it is.</summary>
+    /// <summary>The state of the member.</summary>
     public required EtcdMemberState State { get; init; }
 
-    /// <summary>What it is to the cluster; null when the cluster does not have it, or nobody told.</summary>
+    /// <summary>The Raft role; null if the member is not in the cluster or the role is unknown.</summary>
     public EtcdMemberRole? Role { get; init; }
 
-    /// <summary>How many entries it is behind the leader; null when it did not answer.</summary>
+    /// <summary>The number of Raft entries by which the member lags behind the leader; null if the member did not respond.</summary>
     public ulong? Lag { get; init; }
 
-    /// <summary>etcd's version; null when it did not answer.</summary>
+    /// <summary>The etcd version; null if the member did not respond.</summary>
     public string? Version { get; init; }
 
-    /// <summary>The SSH target of its host; null: the topology does not have it.</summary>
+    /// <summary>The SSH target of the member's host; null if the member is not in the topology.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>What the kubelet makes of it on its host.</summary>
+    /// <summary>The state of the etcd container on the host.</summary>
     public EtcdContainerState Container { get; init; }
 
-    /// <summary>The ID of the container it runs in; empty when none runs, or its runtime does not name it.</summary>
+    /// <summary>The ID of the etcd container; empty if no container is running or the runtime does not report the ID.</summary>
     public string ContainerId { get; init; } = "";
 
-    /// <summary>Whose data its host has, by the IDs of the cluster that runs; null when the host could not be looked at.</summary>
+    /// <summary>
+    /// The owner of the data on the host, based on the IDs of the running cluster; null if the host could not be inspected.
+    /// </summary>
     public EtcdDataOwner? Data { get; init; }
 
-    /// <summary>Why it is so, in words; empty when it serves and can restart safely.</summary>
+    /// <summary>The reason for the state; empty if the member is healthy and can restart safely.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The cmdlet that fixes it; empty when it serves and can restart safely.</summary>
+    /// <summary>The command that fixes the problem; empty if the member is healthy and can restart safely.</summary>
     public string Remedy { get; init; } = "";
 
-    /// <summary>Name and state.</summary>
+    /// <summary>Returns the member name and the state.</summary>
     public override string ToString() => $"{Name}: {State}";
 }

@@ -1,17 +1,17 @@
 namespace EtcdHa;
 
-/// <summary>The form of a report.</summary>
+/// <summary>The file format of a report.</summary>
 public enum EtcdReportFormat
 {
-    /// <summary>By the file's name: JSON for <c>.json</c>, else HTML.</summary>
+    /// <summary>Selects the format from the file extension: JSON for <c>.json</c>, otherwise HTML.</summary>
     Auto,
 
-    /// <summary>One self-contained page.</summary>
+    /// <summary>A single self-contained HTML file.</summary>
     Html,
 
-    /// <summary>JSON of a documented, versioned form.</summary>
+    /// <summary>JSON with a documented, versioned schema.</summary>
     Json,
 
-    /// <summary>Both, side by side: <c>name.html</c> and <c>name.json</c>.</summary>
+    /// <summary>Both formats, in the same folder: <c>name.html</c> and <c>name.json</c>.</summary>
     Both,
 }

@@ -1,14 +1,14 @@
 namespace EtcdHa;
 
-/// <summary>For which program the status of clusters is written.</summary>
+/// <summary>The export format of a cluster status.</summary>
 public enum EtcdStatusFormat
 {
-    /// <summary>JSON, for programs of your own.</summary>
+    /// <summary>JSON, for your own tools.</summary>
     Json,
 
     /// <summary>Metrics for the textfile collector of Prometheus' node_exporter.</summary>
     Prometheus,
 
-    /// <summary>A plugin's line for Nagios, Icinga and their kin, with performance data.</summary>
+    /// <summary>Plugin output with performance data for Nagios, Icinga and compatible systems.</summary>
     Nagios,
 }

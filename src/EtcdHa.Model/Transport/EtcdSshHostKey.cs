@@ -1,27 +1,28 @@
 namespace EtcdHa;
 
-/// <summary>What known_hosts, or the fingerprint pinned, says of a key that a host presents.</summary>
+/// <summary>The result of checking a host key against known_hosts or the pinned fingerprint.</summary>
 public enum EtcdSshHostKeyStatus
 {
-    /// <summary>The very key is listed, or pinned; of a certificate, it counts.</summary>
+    /// <summary>The key is in known_hosts or matches the pinned fingerprint, or the host certificate is valid.</summary>
     Known,
 
-    /// <summary>No key of this type is listed; of a certificate, its CA is not trusted for the host.</summary>
+    /// <summary>known_hosts has no key of this type for the host, or the CA of the host certificate is not trusted for the host.</summary>
     Unknown,
 
-    /// <summary>Another key of this type is listed.</summary>
+    /// <summary>known_hosts has a different key of this type for the host.</summary>
     Changed,
 
-    /// <summary>The key is listed as revoked; of a certificate, the key or its CA.</summary>
+    /// <summary>known_hosts marks the key, or the CA of the host certificate, as revoked.</summary>
     Revoked,
 
-    /// <summary>A certificate whose CA is trusted and which does not count all the same; <see cref="EtcdSshHostKey.Problem"/> says
-    /// why.</summary>
+    /// <summary>The host certificate has a trusted CA but is invalid. <see cref="EtcdSshHostKey.Problem"/> gives the reason.</summary>
     Invalid,
 }
 
-/// <summary>One key a host presents. The host has proved that it holds the key; whether it is the right host is for the reader to
-/// compare.</summary>
+/// <summary>
+/// A public key that an SSH host presents. The handshake verified that the host has the private key. The user must still compare the
+/// fingerprint to confirm the host's identity.
+/// </summary>
 public sealed record EtcdSshHostKey
 {
     /// <summary>The host: address or DNS name.</summary>
@@ -33,34 +34,39 @@ public sealed record EtcdSshHostKey
     /// <summary>The key's type, such as <c>ssh-ed25519</c>, or a certificate's, such as <c>ssh-ed25519-cert-v01@openssh.com</c>.</summary>
     public required string Type { get; init; }
 
-    /// <summary><c>SHA256:…</c> as <c>ssh-keygen -lf</c> prints it on the host; a certificate's is that of the key in it.</summary>
+    /// <summary>
+    /// The fingerprint, <c>SHA256:…</c>, as <c>ssh-keygen -lf</c> prints it on the host. For a certificate, this is the fingerprint of the
+    /// certified key.
+    /// </summary>
     public required string Fingerprint { get; init; }
 
-    /// <summary>What known_hosts says of the key.</summary>
+    /// <summary>The result of checking the key against known_hosts.</summary>
     public required EtcdSshHostKeyStatus Status { get; init; }
 
-    /// <summary><c>file:line</c> of the known_hosts line the status rests on; null when there is none.</summary>
+    /// <summary>The <c>file:line</c> of the known_hosts entry that determined the status; null if there is none.</summary>
     public string? KnownAt { get; init; }
 
-    /// <summary>The line to add to known_hosts once the fingerprint was compared with the host's own; of a certificate, the line that
-    /// trusts its CA for the host.</summary>
+    /// <summary>
+    /// The line to add to known_hosts after the fingerprint has been verified. For a certificate, the line trusts the certificate's CA for
+    /// this host.
+    /// </summary>
     public required string KnownHostsLine { get; init; }
 
-    /// <summary>A certificate's CA, <c>SHA256:…</c>; null for a plain key.</summary>
+    /// <summary>The fingerprint of the certificate's CA, <c>SHA256:…</c>; null for a plain key.</summary>
     public string? AuthorityFingerprint { get; init; }
 
-    /// <summary>The hosts a certificate is for, as patterns; null for a plain key.</summary>
+    /// <summary>The host name patterns that the certificate is valid for; null for a plain key.</summary>
     public IReadOnlyList<string>? Principals { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>When a certificate begins to be valid; null: it always was, or this is a plain key.</summary>
+    /// <summary>When the certificate becomes valid; null for a plain key or a certificate without a start time.</summary>
     public DateTimeOffset? ValidAfter { get; init; }
 
-    /// <summary>When a certificate ends to be valid; null: never, or this is a plain key.</summary>
+    /// <summary>When the certificate expires; null for a plain key or a certificate that never expires.</summary>
     public DateTimeOffset? ValidBefore { get; init; }
 
-    /// <summary>Why a certificate does not count; null when it does, or for a plain key.</summary>
+    /// <summary>Why the certificate is invalid; null for a valid certificate or a plain key.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Host, type and fingerprint.</summary>
+    /// <summary>Returns the host, key type and fingerprint.</summary>
     public override string ToString() => $"{HostName} {Type} {Fingerprint}";
 }

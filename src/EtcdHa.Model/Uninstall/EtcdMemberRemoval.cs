@@ -1,11 +1,11 @@
 namespace EtcdHa;
 
-/// <summary>A member that was taken off its host. Everything it had there lies beside its place, with a time stamp.</summary>
+/// <summary>The result of uninstalling a member from its host. The member's files were renamed with a timestamp, not deleted.</summary>
 public sealed record EtcdMemberRemoval : EtcdHostResult
 {
-    /// <summary>True when etcd ran before.</summary>
+    /// <summary>Whether etcd was running before the uninstallation.</summary>
     public required bool WasRunning { get; init; }
 
-    /// <summary>What it meant for the cluster, in words and numbers; empty when nothing.</summary>
+    /// <summary>A description of the effect on quorum, with member counts; empty if there was no effect.</summary>
     public string QuorumEffect { get; init; } = "";
 }

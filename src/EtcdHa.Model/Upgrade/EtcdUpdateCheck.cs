@@ -1,26 +1,26 @@
 namespace EtcdHa;
 
-/// <summary>One gate before a running cluster gets another version of etcd.</summary>
+/// <summary>The result of one check before an etcd upgrade.</summary>
 public sealed record EtcdUpdateCheck
 {
-    /// <summary>The topology as it is: binds to the next cmdlet.</summary>
+    /// <summary>The topology before the upgrade. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The staging folder on the workstation, absolute: binds to the next cmdlet.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>What was looked at.</summary>
+    /// <summary>What was checked.</summary>
     public required EtcdUpdateCheckKind Check { get; init; }
 
-    /// <summary>How much it matters; with an Error there is no update.</summary>
+    /// <summary>The severity of the finding. An Error blocks the upgrade.</summary>
     public required EtcdCheckSeverity Severity { get; init; }
 
-    /// <summary>What was found, in words.</summary>
+    /// <summary>A description of what the check found.</summary>
     public required string Finding { get; init; }
 
-    /// <summary>What to do about it; empty when there is nothing to do.</summary>
+    /// <summary>The recommended action; empty if no action is needed.</summary>
     public string Remedy { get; init; } = "";
 
-    /// <summary>Severity, gate and finding.</summary>
+    /// <summary>Returns the severity, check and finding.</summary>
     public override string ToString() => $"{Severity}: {Check}: {Finding}";
 }

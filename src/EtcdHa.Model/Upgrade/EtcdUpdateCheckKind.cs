@@ -1,32 +1,32 @@
 namespace EtcdHa;
 
-/// <summary>What is looked at before a running cluster gets another version of etcd.</summary>
+/// <summary>The checks that run before an etcd upgrade.</summary>
 public enum EtcdUpdateCheckKind
 {
-    /// <summary>Which versions the members go through: minors one at a time, and patches that etcd asks for first.</summary>
+    /// <summary>The upgrade path: one minor version at a time, including the patch versions that etcd requires first.</summary>
     Way,
 
-    /// <summary>Whether all members serve and agree, and no alarm is raised.</summary>
+    /// <summary>Whether all members are healthy and agree with each other, and no alarm is active.</summary>
     Health,
 
-    /// <summary>Whether all members run one version; where they do not, an update is under way.</summary>
+    /// <summary>Whether all members run the same version. Mixed versions mean that an upgrade is in progress.</summary>
     Version,
 
-    /// <summary>Whether the new etcd starts with the topology's arguments, and which of them it has under another name.</summary>
+    /// <summary>Whether the new etcd version accepts the topology's arguments, and which arguments it has renamed.</summary>
     Arguments,
 
-    /// <summary>Whether users must log in: between etcd 3.4 and 3.5 they must not.</summary>
+    /// <summary>Whether etcd authentication is enabled. It must be disabled when changing between etcd 3.4 and 3.5.</summary>
     Authentication,
 
-    /// <summary>Whether the hosts have the images, or pull them.</summary>
+    /// <summary>Whether the hosts already have the images or need to pull them.</summary>
     Image,
 
-    /// <summary>Whether the hosts have room.</summary>
+    /// <summary>Whether the hosts have enough free disk space.</summary>
     DiskSpace,
 
-    /// <summary>What etcd's maintainers say against the new version.</summary>
+    /// <summary>The etcd maintainers' advisories for the new version.</summary>
     Advisory,
 
-    /// <summary>How long there is a way back.</summary>
+    /// <summary>How long a rollback remains possible.</summary>
     WayBack,
 }

@@ -79,8 +79,8 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal(("CertificateRequestsWrong", (object)Infra0), (error.ErrorId, error.Subject));
         Assert.Equal(
             [
-                "etcd/server.csr: the key is missing", "etcd/peer.csr: the request was made with another key",
-                "etcd/healthcheck-client.csr: no certificate request in PEM form",
+                "etcd/server.csr: the key is missing", "etcd/peer.csr: the request was created with a different key",
+                "etcd/healthcheck-client.csr: no certificate request in PEM format",
             ],
             error.Message.Split("\n  ").Skip(1));
         Assert.Equal(before, Contents());
@@ -98,7 +98,7 @@ public sealed class CertificateRequestTests : IDisposable
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(
             () => _staging.Requests(changed, Infra0).EnsureAsync(CertificateReplacement.None, default));
 
-        Assert.Contains("etcd/server.key: its algorithm is ECDSA-P256, the topology asks for ECDSA-P384", error.Message, StringComparison.Ordinal);
+        Assert.Contains("etcd/server.key: the key algorithm is ECDSA-P256, but the topology specifies ECDSA-P384", error.Message, StringComparison.Ordinal);
         Assert.Contains("etcd/server.csr: SAN missing: DNS infra0.example.com", error.Message, StringComparison.Ordinal);
     }
 
@@ -181,7 +181,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Contains("the certificate etcd/server of infra0: SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1", error.Message, StringComparison.Ordinal);
         Assert.Contains(requests[0].Path, error.RecommendedAction, StringComparison.Ordinal);
 
-        Assert.Contains("expired since", Refused(right, Now.AddDays(60)).Message, StringComparison.Ordinal);
+        Assert.Contains("expired on", Refused(right, Now.AddDays(60)).Message, StringComparison.Ordinal);
         await StageForeignAuthority();
         Assert.Contains("signed by another CA", Refused(right).Message, StringComparison.Ordinal);
         await Ensure(CertificateReplacement.All);

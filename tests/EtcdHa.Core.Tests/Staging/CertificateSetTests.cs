@@ -117,11 +117,11 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         File.Delete(ServerCertificate);
         File.WriteAllText(ServerKey, "x");
-        Assert.Equal(["etcd/server.key: no private key in PEM form"], await Findings());
+        Assert.Equal(["etcd/server.key: no private key in PEM format"], await Findings());
 
         using RSA rsa = RSA.Create(2048);
         File.WriteAllText(ServerKey, rsa.ExportRSAPrivateKeyPem());
-        Assert.Equal(["etcd/server.key: it has no certificate, and its algorithm is RSA-2048, the topology asks for ECDSA-P256"], await Findings());
+        Assert.Equal(["etcd/server.key: the key has no certificate, and the key algorithm is RSA-2048, but the topology specifies ECDSA-P256"], await Findings());
         Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Wrong)).Status);
     }
 
@@ -179,8 +179,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         _staging.Ca.Import(_temporary["other.crt"], _temporary["other.key"], Make.Now, force: true);
 
         IReadOnlyList<string> findings = await Findings();
-        Assert.Equal("etcd/ca.crt: it is not the staging folder's CA", findings[0]);
-        Assert.Equal("etcd/server.crt: signed by another CA that is also called 'CN=etcd-ca'", findings[1]);
+        Assert.Equal("etcd/ca.crt: the certificate differs from the staging folder's CA", findings[0]);
+        Assert.Equal("etcd/server.crt: signed by another CA with the same name, 'CN=etcd-ca'", findings[1]);
         Assert.Equal(5, findings.Count);
         Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Wrong)).Status);
         Assert.Equal(EtcdChange.Unchanged, (await Ensure()).Status);
@@ -193,7 +193,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         IReadOnlyList<string> findings = await Findings(Make.Now.AddYears(2));
         Assert.Equal(4, findings.Count);
-        Assert.Equal("etcd/server.crt: expired since 2027-11-23 05:19:51 UTC", findings[0]);
+        Assert.Equal("etcd/server.crt: expired on 2027-11-23 05:19:51 UTC", findings[0]);
     }
 
     // Case 10.
@@ -202,7 +202,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     {
         await Ensure();
         File.WriteAllText(ServerCertificate, "garbage\n");
-        Assert.Equal(["etcd/server.crt: no certificate in PEM form"], await Findings());
+        Assert.Equal(["etcd/server.crt: no certificate in PEM format"], await Findings());
     }
 
     // Case 13: kubeadm does not compare key and certificate.

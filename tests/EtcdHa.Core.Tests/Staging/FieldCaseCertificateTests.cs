@@ -170,9 +170,9 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     }
 
     [Theory]
-    [InlineData(KubeadmCertificates.HealthcheckClientName, "subjectAltName=DNS:kube-etcd-healthcheck-client\nextendedKeyUsage=clientAuth", "SAN not asked for: DNS kube-etcd-healthcheck-client")]
+    [InlineData(KubeadmCertificates.HealthcheckClientName, "subjectAltName=DNS:kube-etcd-healthcheck-client\nextendedKeyUsage=clientAuth", "unexpected SAN: DNS kube-etcd-healthcheck-client")]
     [InlineData(KubeadmCertificates.ApiServerClientName, "extendedKeyUsage=serverAuth,clientAuth", "extended key usage is serverAuth, clientAuth, not clientAuth")]
-    [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth", "SAN not asked for: DNS infra0.corp.example")]
+    [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth", "unexpected SAN: DNS infra0.corp.example")]
     public async Task B08_B09_More_than_was_asked_for_is_a_warning(string name, string extensions, string warning)
     {
         string ca = await AuthorityAsync();

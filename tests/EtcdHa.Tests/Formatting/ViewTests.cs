@@ -121,7 +121,7 @@ public sealed class ViewTests : IDisposable
         EtcdHostCheck check = new() { Topology = Topology, Member = Member, HostName = "h", Check = EtcdHostCheckKind.Swap, Severity = EtcdCheckSeverity.Passed, Finding = "no swap" };
         Assert.Equal(
             [
-                "infra1: /p: right", "infra1: /p: not there, unread", "infra1: Updated", "https://10.0.0.7:2379: healthy", "https://10.0.0.7:2379: refused", "Passed: infra1: Swap: no swap",
+                "infra1: /p: passed", "infra1: /p: not there, unread", "infra1: Updated", "https://10.0.0.7:2379: healthy", "https://10.0.0.7:2379: refused", "Passed: infra1: Swap: no swap",
             ],
             [
                 $"{file}", $"{file with { Passed = false, Findings = ["not there", "unread"] }}", $"{files}", $"{health}", $"{health with { Healthy = false, Error = "refused" }}", $"{check}",
@@ -153,9 +153,9 @@ public sealed class ViewTests : IDisposable
             cluster
               image: registry.k8s.io/etcd:3.5.24-0
               data: /var/lib/etcd
-              made in: /s
+              staging folder: /s
 
-            infra1 (ubuntu@10.0.0.7), kubelet v1.33.13, etcd runs
+            infra1 (ubuntu@10.0.0.7), kubelet v1.33.13, etcd is running
               ~ /etc/kubernetes/manifests/etcd.yaml (root:root 0600): content differs
                   etcd on infra1 restarts; 2 of 3 stay, quorum 2
                   @@ -1,1 +1,1 @@
@@ -212,8 +212,8 @@ public sealed class ViewTests : IDisposable
     public void A_step_says_what_changed_first_and_then_why()
     {
         const string path = "/etc/kubernetes/pki/etcd";
-        string shown = Show(new EtcdStepResult { Action = "Create directory", Target = path, Change = EtcdChange.Updated, Reason = "mode 0777, wanted 0755", Mode = "0755" });
-        Assert.Matches($@"Updated +Create directory +{path} +0755 +mode 0777, wanted 0755", shown);
+        string shown = Show(new EtcdStepResult { Action = "Create directory", Target = path, Change = EtcdChange.Updated, Reason = "mode 0777, desired 0755", Mode = "0755" });
+        Assert.Matches($@"Updated +Create directory +{path} +0755 +mode 0777, desired 0755", shown);
     }
 
     [Fact]

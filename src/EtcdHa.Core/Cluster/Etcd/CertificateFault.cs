@@ -6,7 +6,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Says in plain words what is wrong with a certificate of either side.</summary>
+/// <summary>Describes what is wrong with a server or client certificate.</summary>
 internal static class CertificateFault
 {
     public const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
@@ -15,7 +15,10 @@ internal static class CertificateFault
     private const X509ChainStatusFlags NotOfThisCa = X509ChainStatusFlags.PartialChain
         | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotSignatureValid;
 
-    /// <summary>The rules for both sides: the etcd CA alone is trusted; kubeadm's CAs publish no revocation list.</summary>
+    /// <summary>
+    /// Returns the chain policy for server and client certificates. Only the etcd CA is trusted. Revocation is not checked, because
+    /// kubeadm's CAs publish no revocation list.
+    /// </summary>
     public static X509ChainPolicy Policy(X509Certificate2Collection trust, string usage)
     {
         var policy = new X509ChainPolicy
@@ -29,7 +32,7 @@ internal static class CertificateFault
         return policy;
     }
 
-    /// <summary>The first fault of a server's certificate, or null.</summary>
+    /// <summary>Returns the first problem of a server certificate, or null if the certificate is valid.</summary>
     public static string? OfServer(X509Certificate2? certificate, X509Chain? chain, string host, DateTimeOffset now)
     {
         if (certificate is null || chain is null)
@@ -45,7 +48,9 @@ internal static class CertificateFault
         return fault is null ? null : "server certificate " + RemoteText.Clean(fault);
     }
 
-    /// <summary>The first fault of the client's own certificate, or null. Asked only to explain why a server refused it.</summary>
+    /// <summary>
+    /// Returns the first problem of the client certificate, or null. Used only to explain why a server refused the certificate.
+    /// </summary>
     public static string? OfClient(EtcdClientCredentials credentials, DateTimeOffset now)
     {
         using var chain = new X509Chain { ChainPolicy = Policy(credentials.Trust, ClientAuthentication) };
@@ -53,7 +58,7 @@ internal static class CertificateFault
         return chain.Build(credentials.Certificate) ? null : InChain(chain, now, "client");
     }
 
-    // .NET ends a chain at a self-signed certificate only; Go, and so etcd, at the first that is trusted, whatever is above it.
+    // .NET ends a chain only at a self-signed certificate. Go, and therefore etcd, ends it at the first trusted certificate.
     private static string? InChain(X509Chain chain, DateTimeOffset now, string side)
     {
         X509ChainStatusFlags found = Flags(chain.ChainStatus);
@@ -72,7 +77,7 @@ internal static class CertificateFault
             return $"is not signed by the etcd CA (its issuer is {chain.ChainElements[0].Certificate.Issuer})";
         }
 
-        // .NET does not look at the times of a last certificate that is not self-signed.
+        // .NET does not check the validity period of the last certificate in a chain unless that certificate is self-signed.
         if (OutOfTime(certificates, now.UtcDateTime) is { } outOfTime)
         {
             return outOfTime;
@@ -89,7 +94,7 @@ internal static class CertificateFault
     private static X509ChainStatusFlags Flags(IEnumerable<X509ChainStatus> statuses)
         => statuses.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
 
-    // Equals compares issuer and serial number only, which anybody can put into a certificate.
+    // X509Certificate.Equals compares only the issuer and the serial number, which anybody can copy into a certificate.
     private static bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection trust)
         => trust.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 
@@ -118,7 +123,7 @@ internal static class CertificateFault
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(san => san.EnumerateDnsNames().Concat(san.EnumerateIPAddresses().Select((IPAddress ip) => ip.ToString())))
             .ToList();
-        return names.Count == 0 ? "it names no host" : "valid for " + string.Join(", ", names);
+        return names.Count == 0 ? "it has no SANs" : "valid for " + string.Join(", ", names);
     }
 
     private static string Utc(DateTime time) =>

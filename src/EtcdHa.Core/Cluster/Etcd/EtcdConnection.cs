@@ -10,10 +10,13 @@ using Grpc.Net.Client;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>One HTTP/2 connection to a member. TCP and TLS are set up here: a failure is known exactly, and SSH may carry it.</summary>
+/// <summary>
+/// One HTTP/2 connection to a member. This class sets up TCP and TLS itself, so that it can report the exact cause of a failure and can use
+/// an SSH tunnel.
+/// </summary>
 internal sealed partial class EtcdConnection : IDisposable
 {
-    // Answers here are small; the limit keeps a peer that is not etcd from filling memory.
+    // etcd's responses to these calls are small. The limit keeps a server that is not etcd from exhausting memory.
     private const int MaxAnswerBytes = 1024 * 1024;
 
     private readonly SslStream _stream;
@@ -51,10 +54,11 @@ internal sealed partial class EtcdConnection : IDisposable
     public Etcdserverpb.Cluster.ClusterClient Cluster { get; }
     public Lease.LeaseClient Lease { get; }
 
-    /// <summary>End of validity of the certificate the member served.</summary>
+    /// <summary>The expiry time of the member's server certificate.</summary>
     public DateTimeOffset? CertificateNotAfter => (_stream.RemoteCertificate as X509Certificate2)?.NotAfter.ToUniversalTime();
 
-    /// <exception cref="EtcdConnectionException">It could not; also when <paramref name="cancellation"/> fired meanwhile.</exception>
+    /// <exception cref="EtcdConnectionException">The connection failed, or <paramref name="cancellation"/> was canceled while
+    /// connecting.</exception>
     public static async Task<EtcdConnection> OpenAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
@@ -69,11 +73,11 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Explains why a connection broke after its handshake. In TLS 1.3 a server judges the client certificate after the client believes the
-    /// handshake done, and its alert is often lost to the reset that follows the client's first request. A second connection that only
-    /// listens hears it.
+    /// Explains why a connection broke after the TLS handshake. In TLS 1.3 the server verifies the client certificate after the client
+    /// considers the handshake complete. The server's alert is often lost in the reset that follows the client's first request, so this
+    /// method opens a second connection that only reads.
     /// </summary>
-    /// <returns>The refusal in plain words; null when the server did not refuse.</returns>
+    /// <returns>The reason for the refusal; null if the server did not refuse the client.</returns>
     public static async Task<string?> FindRefusalAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
@@ -107,11 +111,11 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Whether a listener takes a client, be it the client port or the peer port: it is asked for its version. Only an answer proves it, as
-    /// in TLS 1.3 the handshake seems done to a client that is refused then.
+    /// Checks whether a client port or peer port accepts the client certificate, by requesting /version. Only a response confirms this,
+    /// because in TLS 1.3 the handshake also appears to succeed for a client that is then refused.
     /// </summary>
-    /// <returns>False: it broke the connection off.</returns>
-    /// <exception cref="EtcdConnectionException">It was not reached, not in time, or is not trusted itself.</exception>
+    /// <returns>False if the server closed the connection.</returns>
+    /// <exception cref="EtcdConnectionException">The server is unreachable, timed out, or has an untrusted certificate.</exception>
     public static async Task<bool> IsAcceptedAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
@@ -126,7 +130,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
         catch (EtcdConnectionException error) when (ConnectionFault.Alert(error.InnerException) is not null)
         {
-            // TLS 1.2.
+            // In TLS 1.2 the server refuses the client certificate during the handshake.
             return false;
         }
         catch (IOException)
@@ -139,16 +143,17 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>The version that the cluster works as, that of its oldest member: <c>3.5.0</c>. gRPC does not tell it.</summary>
-    /// <returns>Null: it was not told.</returns>
-    /// <exception cref="EtcdConnectionException">The member was not reached, not in time, or is not trusted.</exception>
+    /// <summary>
+    /// Returns the cluster version, such as <c>3.5.0</c>, which is the lowest version of any member. The gRPC API does not report it.
+    /// </summary>
+    /// <returns>Null if the member did not report the version.</returns>
+    /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
     public static Task<string?> ClusterVersionAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
         => GetAsync(endpoint, credentials, "/version", ClusterVersion(), cancellation);
 
-    /// <summary>The arguments that the member was started with, from Go's expvar page; empty when the member does not report
-    /// them.</summary>
-    /// <exception cref="EtcdConnectionException">The member was not reached, not in time, or is not trusted.</exception>
+    /// <summary>Returns the member's command-line arguments from Go's expvar page; empty if the member does not report them.</summary>
+    /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
     public static async Task<IReadOnlyList<string>> ArgumentsAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
         => (await GetAsync(endpoint, credentials, "/debug/vars", CommandLine(), cancellation))?.Split("\",\"") ?? [];
@@ -170,7 +175,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    // HTTP/1.0, so that a long answer does not come in chunks.
+    // HTTP/1.0 avoids chunked encoding of long responses.
     private static byte[] Request(string path) => Encoding.ASCII.GetBytes($"GET {path} HTTP/1.0\r\nHost: etcd\r\n\r\n");
 
     [GeneratedRegex("\"etcdcluster\":\"([0-9.]+)\"", RegexOptions.CultureInvariant)]
@@ -195,7 +200,7 @@ internal sealed partial class EtcdConnection : IDisposable
                 fault = CertificateFault.OfServer(certificate as X509Certificate2, chain, endpoint.Host, DateTimeOffset.UtcNow);
                 return fault is null;
             },
-            // A resumed session would not show today's certificates.
+            // A resumed TLS session would not present the server's current certificate.
             AllowTlsResume = false,
         };
         try
@@ -211,7 +216,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <exception cref="EtcdConnectionException">Nobody answers there.</exception>
+    /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
     internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
     {
         (string host, int port) = (endpoint.Host, endpoint.ClientUrl.Port);
@@ -250,7 +255,7 @@ internal sealed partial class EtcdConnection : IDisposable
 
         try
         {
-            // On Linux .NET's own asynchronous look-up blocks the pool, and with a dead resolver all who need it.
+            // On Linux, .NET's asynchronous DNS lookup blocks a thread pool thread. An unresponsive resolver would starve the pool.
             return await Task.Factory.StartNew(
                 () => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                 .WaitAsync(cancellation);
@@ -261,7 +266,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>Gives the HTTP stack the one connection; when it is lost there is no second one.</summary>
+    /// <summary>Passes the TLS stream to the HTTP handler once. A lost connection is not reopened.</summary>
     private ValueTask<Stream> HandOut() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)
         : ValueTask.FromException<Stream>(new IOException("connection lost"));

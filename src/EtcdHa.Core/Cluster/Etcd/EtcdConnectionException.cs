@@ -1,5 +1,7 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>An endpoint could not be reached or is not who it should be; the message is the row's error text, one line.</summary>
+/// <summary>
+/// An endpoint is unreachable or failed TLS verification. The message is one line, and becomes the error of the health result.
+/// </summary>
 internal sealed class EtcdConnectionException(string reason, Exception? innerException = null)
     : Exception(reason, innerException);

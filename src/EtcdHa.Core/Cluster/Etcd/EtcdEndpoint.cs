@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Where one member answers clients, and how it is reached from here.</summary>
+/// <summary>A member's client URL and the method of connecting to it.</summary>
 internal sealed record EtcdEndpoint
 {
     /// <param name="clientUrl">An https URL of a host and a port, such as <c>https://10.0.0.6:2379</c>.</param>
-    /// <param name="dial">Connects to the URL's host and port, such as through SSH; null: TCP from here. TLS verifies the host.</param>
-    /// <exception cref="EtcdTopologyException"><c>EtcdClientUrlInvalid</c>: not https, or with a path, query or user.</exception>
+    /// <param name="dial">Connects to the URL's host and port, for example through SSH; null for direct TCP. TLS verifies the host.</param>
+    /// <exception cref="EtcdTopologyException"><c>EtcdClientUrlInvalid</c>: the URL is not https, or has a path, query or user.</exception>
     public EtcdEndpoint(Uri clientUrl, Func<string, int, CancellationToken, Task<Stream>>? dial = null)
     {
         if (!clientUrl.IsAbsoluteUri || clientUrl.Scheme != Uri.UriSchemeHttps || clientUrl.PathAndQuery != "/"
@@ -18,12 +18,12 @@ internal sealed record EtcdEndpoint
         Dial = dial;
     }
 
-    /// <summary>The client URL; its host is what the server certificate must be valid for.</summary>
+    /// <summary>The client URL. The server certificate must be valid for the URL's host.</summary>
     public Uri ClientUrl { get; }
 
     public Func<string, int, CancellationToken, Task<Stream>>? Dial { get; }
 
-    /// <summary>The URL as etcdctl prints it: no slash at the end.</summary>
+    /// <summary>Returns the URL as etcdctl prints it, without a trailing slash.</summary>
     public override string ToString() => ClientUrl.GetLeftPart(UriPartial.Authority);
 
     /// <summary>The host without an IPv6 address's brackets.</summary>

@@ -8,8 +8,8 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>The health of members over gRPC with mutual TLS. It keeps nothing between calls and may be used from several threads.</summary>
-/// <param name="clock">Runs the command timeout; null: the system clock.</param>
+/// <summary>Calls etcd members over gRPC with mutual TLS. The client keeps no state between calls and is thread-safe.</summary>
+/// <param name="clock">The clock for the command timeout; null for the system clock.</param>
 internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
 {
     /// <summary>etcdctl's <c>--command-timeout</c>: 5 s.</summary>
@@ -186,8 +186,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         return new CancellationTokenSource(timeout, clock ?? TimeProvider.System);
     }
 
-    /// <summary>The linearizable read, of a count only: somebody's key "health" stays where it is. An election is waited for. A learner
-    /// reads what it has.</summary>
+    /// <summary>
+    /// Performs the linearizable read of the health check. The read only counts, so it never fetches the value of a user's key "health". It
+    /// is retried during an election. A learner gets a serializable read instead.
+    /// </summary>
     private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
     {
         var request = new RangeRequest { Key = ByteString.CopyFromUtf8("health"), CountOnly = true };
@@ -202,7 +204,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 }
                 catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
                 {
-                    // To refuse, the member had to agree with the others on who may do what.
+                    // "Permission denied" counts as healthy: the member needed a quorum to check the permission.
                     return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
                 }
                 catch (RpcException error) when (!request.Serializable && error.Status.Detail == NotForLearners)
@@ -225,7 +227,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    /// <summary>The status, asked again while the read still waits: a leader without followers notices an election timeout late.</summary>
+    /// <summary>
+    /// Returns the member's status, and requests it again if the read is still pending. A leader that has lost its followers steps down
+    /// only after an election timeout.
+    /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
     {
@@ -251,7 +256,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    // A server that has no alarms to ask for raises none.
+    // A server that does not implement the alarm API is treated as having no alarms.
     private static async Task<EtcdEndpointHealth> WithAlarmsAsync(
         EtcdEndpointHealth row, EtcdConnection connection, CancellationToken limit, CancellationToken cancellation)
     {
@@ -282,7 +287,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, patience.Token);
     }
 
-    // An error of the server has no exception behind it.
+    // Only transport errors have a DebugException. Errors that the server returns have none.
     private static bool IsTransport(RpcException error) => error.Status.DebugException is not null;
 
     private static bool IsElection(RpcException error) => error.StatusCode == StatusCode.Unavailable

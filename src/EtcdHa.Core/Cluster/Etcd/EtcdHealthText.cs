@@ -2,24 +2,26 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Text as etcdctl writes it, for those who compare with it or parse it.</summary>
+/// <summary>Formats text as etcdctl does, for users and scripts that compare or parse etcdctl's output.</summary>
 internal static class EtcdHealthText
 {
-    /// <summary>How etcdctl's error begins when an alarm is raised; the alarms' names follow.</summary>
+    /// <summary>The prefix of etcdctl's error for active alarms. The alarm names follow.</summary>
     public const string ActiveAlarms = "Active Alarm(s): ";
 
     private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
-    /// <summary>The line of <c>etcdctl endpoint health -w simple</c>; on purpose the error may say more than etcdctl's.</summary>
+    /// <summary>
+    /// Returns the line of <c>etcdctl endpoint health -w simple</c>. The error may deliberately be more detailed than etcdctl's.
+    /// </summary>
     public static string Simple(EtcdEndpointHealth row) => row.Healthy
         ? $"{row.Endpoint} is healthy: successfully committed proposal: took = {Duration(row.Took)}"
         : $"{row.Endpoint} is unhealthy: failed to commit proposal: {Error(row)}";
 
-    /// <summary>The error as etcdctl writes it: a list of alarms has a blank at its end.</summary>
+    /// <summary>Returns the error as etcdctl prints it, with a trailing space after a list of alarms.</summary>
     internal static string Error(EtcdEndpointHealth row) =>
         row.Error.StartsWith(ActiveAlarms, StringComparison.Ordinal) ? row.Error.TrimEnd() + ' ' : row.Error;
 
-    /// <summary>A time in the form of Go's <c>time.Duration</c>, such as <c>12.1ms</c> or <c>1m0.5s</c>.</summary>
+    /// <summary>Formats a duration like Go's <c>time.Duration</c>, such as <c>12.1ms</c> or <c>1m0.5s</c>.</summary>
     public static string Duration(TimeSpan time) => Duration((Int128)time.Ticks * TimeSpan.NanosecondsPerTick);
 
     public static string Duration(Int128 nanoseconds)
@@ -36,7 +38,7 @@ internal static class EtcdHealthText
         };
     }
 
-    /// <summary>A size as go-humanize's <c>Bytes</c>, and so etcdctl, prints it: <c>20 kB</c>, <c>2.1 MB</c>.</summary>
+    /// <summary>Formats a size like go-humanize's <c>Bytes</c>, which etcdctl uses: <c>20 kB</c>, <c>2.1 MB</c>.</summary>
     public static string Size(long bytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
@@ -60,7 +62,7 @@ internal static class EtcdHealthText
         return $"{number} {SizeUnits[unit]}";
     }
 
-    /// <summary>An alarm's name by its number in etcd's protocol; one etcdctl does not know is UNKNOWN.</summary>
+    /// <summary>Returns the name of an alarm type number in etcd's protocol; UNKNOWN for a number that etcdctl does not know.</summary>
     internal static string Alarm(int type) => type switch
     {
         1 => "NOSPACE",

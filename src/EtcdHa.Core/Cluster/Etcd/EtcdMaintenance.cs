@@ -6,19 +6,20 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Something one member is asked to do; it passes through every way a member is reached by.</summary>
-/// <param name="ErrorId">The <see cref="EtcdClusterException"/>'s, of the endpoint and why it failed.</param>
-/// <param name="What">It, in a word or two, for "timed out (…)".</param>
+/// <summary>A gRPC request to one member. The same request works over a direct connection and through SSH.</summary>
+/// <param name="ErrorId">The error ID of the <see cref="EtcdClusterException"/> on failure. Its arguments are the endpoint and the
+/// reason.</param>
+/// <param name="What">A name of one or two words for the request, shown in the timeout message.</param>
 internal sealed record EtcdCall<T>(
     EtcdError ErrorId, string What, TimeSpan Time, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
 
-/// <summary>What etcd does to look after its data.</summary>
+/// <summary>etcd's maintenance requests, such as defragmentation, compaction and alarms.</summary>
 internal static class EtcdMaintenance
 {
-    // Both read or write the whole database: etcd advises 8 GiB at most.
+    // Defragmentation and compaction read or write the whole database, for which etcd recommends at most 8 GiB.
     private static readonly TimeSpan WholeDatabase = TimeSpan.FromMinutes(5);
 
-    /// <summary>The alarms with the IDs of the members they are about.</summary>
+    /// <summary>Lists the active alarms, each with the ID of the affected member.</summary>
     public static EtcdCall<IReadOnlyList<(string MemberId, EtcdAlarmKind Alarm)>> Alarms { get; } = new(
         EtcdError.EtcdAlarmsUnknown, "alarm list", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
@@ -27,7 +28,7 @@ internal static class EtcdMaintenance
             return [.. answer.Alarms.Select(alarm => (EtcdIds.Hex(alarm.MemberID), (EtcdAlarmKind)alarm.Alarm))];
         });
 
-    /// <summary>Rewrites the member's database without its free pages; it answers nobody meanwhile.</summary>
+    /// <summary>Rewrites the member's database without its free pages. The member serves no requests during defragmentation.</summary>
     public static EtcdCall<bool> Defragment { get; } = new(
         EtcdError.EtcdNotDefragmented, "defrag", WholeDatabase, async (connection, limit) =>
     {
@@ -35,7 +36,9 @@ internal static class EtcdMaintenance
         return true;
     });
 
-    /// <summary>Proves that etcd takes writes, and leaves no key: a lease is refused as a write is.</summary>
+    /// <summary>
+    /// Verifies that etcd accepts writes, without leaving a key. It grants a lease, which etcd refuses whenever it refuses writes.
+    /// </summary>
     public static EtcdCall<bool> Write { get; } = new(
         EtcdError.EtcdNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
@@ -44,11 +47,11 @@ internal static class EtcdMaintenance
             return true;
         });
 
-    /// <summary>How many keys begin alike, by their first two parts, such as <c>/registry/events</c>; most first.</summary>
+    /// <summary>Counts keys by their first two path segments, such as <c>/registry/events</c>. The largest count comes first.</summary>
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.EtcdSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // A Kubernetes has about a hundred. Who has more kinds of keys has no such parts.
+            // Kubernetes uses about 100 prefixes. A database with many more does not organize its keys by such prefixes.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);
@@ -59,7 +62,7 @@ internal static class EtcdMaintenance
                 int end = text.IndexOf('/', Math.Min(text.Length, text.IndexOf('/', Math.Min(text.Length, 1)) + 1));
                 string prefix = end > 0 ? text[..end] : text;
 
-                // Behind the slash comes the nought; behind a whole key, the same with a zero byte.
+                // Skip past this prefix: '0' sorts directly after '/'. For a key without a prefix, append a zero byte.
                 from = end > 0 ? ByteString.CopyFromUtf8(prefix + "0") : ByteString.CopyFrom([.. key.Span, 0]);
                 var count = new RangeRequest { Key = key, RangeEnd = from, CountOnly = true, Serializable = true };
                 found.Add((prefix, (await connection.Kv.RangeAsync(count, cancellationToken: limit)).Count));
@@ -87,8 +90,10 @@ internal static class EtcdMaintenance
             return true;
         });
 
-    /// <summary>Forgets old revisions, and ends when they are gone from the member's disk. Gives the oldest that is left.</summary>
-    /// <param name="keep">How many of the newest revisions stay.</param>
+    /// <summary>
+    /// Compacts old revisions and waits until they are removed from the member's disk. Returns the oldest remaining revision.
+    /// </summary>
+    /// <param name="keep">The number of recent revisions to keep.</param>
     public static EtcdCall<long> Compact(long keep)
         => new(EtcdError.EtcdNotCompacted, "compact", WholeDatabase, async (connection, limit) =>
     {
@@ -101,7 +106,7 @@ internal static class EtcdMaintenance
         catch (RpcException e)
             when (e.StatusCode == StatusCode.OutOfRange && e.Status.Detail.Contains("compacted", StringComparison.Ordinal))
         {
-            // By the API server, or an earlier run.
+            // The API server or an earlier run has already compacted this revision.
         }
 
         return revision;

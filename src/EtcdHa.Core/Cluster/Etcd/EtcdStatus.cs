@@ -5,15 +5,18 @@ using Google.Protobuf;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>A member's status. What its server does not tell is null, never zero: 3.3 has no applied index, only 3.6 a quota.</summary>
+/// <summary>
+/// Adds a member's status to its health result. A field that the server does not report is null, never zero: etcd 3.3 reports no applied
+/// index, and only 3.6 reports the quota.
+/// </summary>
 internal static class EtcdStatus
 {
-    // Numbers of etcd's rpc.proto, StatusResponse; the generated message is older than these fields.
+    // Field numbers of StatusResponse in etcd's rpc.proto. The generated class predates these fields.
     private const int StorageVersionField = 11;
     private const int DbSizeQuotaField = 12;
     private const int DowngradeField = 13;
 
-    // And of its DowngradeInfo.
+    // Field numbers of DowngradeInfo in etcd's rpc.proto.
     private const int EnabledField = 1;
     private const int TargetVersionField = 2;
 
@@ -40,7 +43,7 @@ internal static class EtcdStatus
         };
     }
 
-    /// <summary>The rows of one check, each with how far its cluster is.</summary>
+    /// <summary>Adds the highest Raft index of each member's cluster to the results of one health check.</summary>
     public static IEnumerable<EtcdEndpointHealth> Compare(IReadOnlyCollection<EtcdEndpointHealth> rows) => rows.Select(
         row => row with { ClusterRaftIndex = rows.Where(other => other.ClusterId == row.ClusterId).Max(other => other.RaftIndex) });
 
@@ -70,7 +73,7 @@ internal static class EtcdStatus
         return row;
     }
 
-    // One that was cancelled or is over may keep its version.
+    // A canceled or completed downgrade may still report its target version, so the enabled flag decides.
     private static string? DowngradeTarget(ByteString downgrade)
     {
         (bool isEnabled, string? version) = (false, null);

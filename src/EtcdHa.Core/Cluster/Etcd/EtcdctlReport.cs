@@ -4,16 +4,18 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Health as etcdctl's two generations print it (etcd: etcdctl/ctlv2/command/cluster_health.go, etcdctl/ctlv3/command/ep_command.go and
-/// printer*.go), with their exit codes. What differs is the text of an error, which may say more than etcdctl's does.
+/// Formats health results like etcdctl v2 and v3, with their exit codes (etcd: etcdctl/ctlv2/command/cluster_health.go,
+/// etcdctl/ctlv3/command/ep_command.go and printer*.go). Only the error text differs: it may be more detailed than etcdctl's.
 /// </summary>
 internal static class EtcdctlReport
 {
     private const int UnhealthyV2 = 5; // etcdctl 2: ExitClusterNotHealthy
     private const int UnhealthyV3 = 1;
 
-    /// <summary><c>etcdctl cluster-health</c>: members in the order of their IDs, as the server lists them; then the cluster.</summary>
-    /// <param name="rows">One a member. None at all counts as a cluster that is unavailable.</param>
+    /// <summary>
+    /// Returns the output of <c>etcdctl cluster-health</c>: the members in ID order, as the server lists them, then the cluster.
+    /// </summary>
+    /// <param name="rows">One result per member. An empty list is reported as an unavailable cluster.</param>
     public static EtcdHealthReport V2(IReadOnlyList<EtcdEndpointHealth> rows)
     {
         var members = rows.Select(row => (Row: row, Id: MemberId(row)))
@@ -32,8 +34,10 @@ internal static class EtcdctlReport
         };
     }
 
-    /// <summary><c>etcdctl endpoint health</c>: endpoints in the order given; etcdctl's own order is that of the answers.</summary>
-    /// <param name="rows">One an endpoint. None at all counts as an unhealthy cluster.</param>
+    /// <summary>
+    /// Returns the output of <c>etcdctl endpoint health</c>. Endpoints keep the given order; etcdctl prints them as they respond.
+    /// </summary>
+    /// <param name="rows">One result per endpoint. An empty list is reported as an unhealthy cluster.</param>
     public static EtcdHealthReport V3(IReadOnlyList<EtcdEndpointHealth> rows, EtcdHealthOutput output)
     {
         bool isHealthy = rows.Count > 0 && rows.All(row => row.Healthy);
@@ -59,7 +63,7 @@ internal static class EtcdctlReport
         };
     }
 
-    // etcdctl 2 asks /health of the client port; it has an answer, healthy or not, or it has none.
+    // etcdctl v2 requests /health on the client port and reports one of three results: healthy, unhealthy or unreachable.
     private static IEnumerable<string> MemberLines(EtcdEndpointHealth row, string id)
     {
         if (row.Healthy)
@@ -78,8 +82,8 @@ internal static class EtcdctlReport
         }
     }
 
-    // A member that does not answer has the ID it was founded with; etcdctl has it from the others. One that is only known
-    // by its endpoint goes by that.
+    // For an unreachable member, use the ID computed at bootstrap; etcdctl gets it from the other members. If the ID cannot be computed,
+    // use the member name or "unknown".
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
             ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))

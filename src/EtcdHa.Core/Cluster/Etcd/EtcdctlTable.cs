@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>A table as etcdctl draws it (olekukonko/tablewriter), but long cells stay whole, for scripts to read.</summary>
+/// <summary>Draws a table like etcdctl (olekukonko/tablewriter), but does not wrap long cells, so that scripts can parse them.</summary>
 internal static class EtcdctlTable
 {
     public static IEnumerable<string> Lines(string[] headings, IReadOnlyList<string[]> rows)
@@ -19,6 +19,6 @@ internal static class EtcdctlTable
 
     private static string Row(IEnumerable<string> cells) => $"| {string.Join(" | ", cells)} |";
 
-    // An odd blank goes to the right, as in tablewriter's Pad.
+    // If the padding is odd, the extra space goes to the right, as in tablewriter's Pad.
     private static string Centred(string text, int width) => text.PadLeft(text.Length + ((width - text.Length) / 2)).PadRight(width);
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>JSON values as Go's encoding/json writes them: what is not ASCII stays, what HTML gives a meaning is escaped.</summary>
+/// <summary>Writes JSON values like Go's encoding/json: non-ASCII characters are kept, and HTML special characters are escaped.</summary>
 internal static class GoJson
 {
     public static string Boolean(bool value) => value ? "true" : "false";

@@ -8,26 +8,27 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>What members are asked with.</summary>
-/// <param name="Time">Allowed for an answer, logging in over SSH included.</param>
+/// <summary>The client credentials and the timeout for requests to members.</summary>
+/// <param name="Time">The timeout for a response, including the SSH login.</param>
 internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Time);
 
-/// <summary>Asks members: from the workstation, through each host's SSH connection, or all from one other host.</summary>
-/// <param name="through">A pool of SSH connections to reach the client port through: one login a host. Null: directly.</param>
-/// <param name="from">The host every member is dialled from; null: each member's own.</param>
-/// <param name="directFirst">True: SSH is only the way where a member does not answer directly.</param>
+/// <summary>Queries members directly from the workstation, through each member's SSH connection, or through one other host.</summary>
+/// <param name="through">The SSH connection pool, with one login per host, that tunnels to the client port; null to connect
+/// directly.</param>
+/// <param name="from">The host from which all members are contacted; null for each member's own host.</param>
+/// <param name="directFirst">Whether SSH is used only for members that do not respond to a direct connection.</param>
 internal sealed class HealthProbe(
     IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
 {
-    // A port that a firewall drops packets to must not take the time of the other way.
+    // A short timeout for the direct attempt leaves time for SSH when a firewall drops packets to the client port.
     public static readonly TimeSpan DirectTime = TimeSpan.FromSeconds(3);
 
-    // It reads every key: etcd advises 8 GiB of them at most.
+    // Hashing reads every key, and etcd recommends a database of at most 8 GiB.
     private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
 
-    /// <summary>The health of one member. A host that cannot be reached is a row that says so, not an exception.</summary>
+    /// <summary>Checks the health of one member. An unreachable host produces an unhealthy result, not an exception.</summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
     {
@@ -35,7 +36,7 @@ internal sealed class HealthProbe(
         return row with { Topology = topology, Member = member };
     }
 
-    /// <summary>The health of every member, in the topology's order, with what the cluster IDs say as warnings.</summary>
+    /// <summary>Checks the health of every member, in topology order, and adds warnings about unexpected cluster IDs.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAllAsync(
         EtcdTopology topology, EtcdAccess access, CancellationToken cancellationToken)
     {
@@ -44,15 +45,18 @@ internal sealed class HealthProbe(
         return [.. BootstrapIds.Explain(topology, [.. EtcdStatus.Compare(rows)])];
     }
 
-    /// <summary>The health of a member that the topology does not have, if need be asked from the hosts of those it has. Its URL may lead
-    /// to another member, such as https://127.0.0.1:2379 there.</summary>
+    /// <summary>
+    /// Checks the health of a member that is not in the topology, if necessary through the hosts of the topology's members. The member's
+    /// URL, such as https://127.0.0.1:2379, may lead to a different member on those hosts.
+    /// </summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
     {
-        EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "it names no https URL for clients");
+        EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // All at once, as one that hangs takes all of its time. The first that finds it is enough; the others end by themselves.
+            // Try all hosts in parallel, because a hanging host uses its whole timeout. The first match wins; the other requests finish on
+            // their own.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
@@ -65,7 +69,7 @@ internal sealed class HealthProbe(
                     return last;
                 }
 
-                last = last.MemberId is { } other ? Failed(last.Endpoint, $"another member answers there, {other}") : last;
+                last = last.MemberId is { } other ? Failed(last.Endpoint, $"a different member, {other}, responds at this URL") : last;
             }
         }
 
@@ -73,7 +77,7 @@ internal sealed class HealthProbe(
     }
 
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -83,7 +87,7 @@ internal sealed class HealthProbe(
             cancellationToken);
 
     /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task MoveLeaderAsync(
         EtcdTopology topology, EtcdMember leader, string targetId, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -97,7 +101,7 @@ internal sealed class HealthProbe(
             cancellationToken);
 
     /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>.</exception>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task ChangeMembersAsync(
         EtcdTopology topology, EtcdMember speaker, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -111,7 +115,7 @@ internal sealed class HealthProbe(
             cancellationToken);
 
     /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<EtcdDataHash> HashAsync(
         EtcdTopology topology, EtcdMember member, long revision, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -120,8 +124,8 @@ internal sealed class HealthProbe(
             endpoint => client.HashAsync(endpoint, access.Credentials, revision, HashTime, cancellationToken),
             cancellationToken);
 
-    /// <summary>The version that the cluster works as; null when the member does not tell it.</summary>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <summary>Returns the cluster version; null if the member does not report it.</summary>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<string?> ClusterVersionAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -143,8 +147,10 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <summary>End of validity of what a member shows its peers; null when it shows nothing until <paramref name="patience"/>
-    /// ends.</summary>
+    /// <summary>
+    /// Returns the expiry time of the certificate on a member's peer port; null if the member presents no certificate before
+    /// <paramref name="patience"/> is canceled.
+    /// </summary>
     public async Task<DateTimeOffset?> PeerCertificateNotAfterAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
     {
@@ -165,7 +171,7 @@ internal sealed class HealthProbe(
         }
     }
 
-    /// <summary>The arguments that a member was started with; empty when it does not report them in time.</summary>
+    /// <summary>Returns a member's command-line arguments; empty if the member does not report them in time.</summary>
     public async Task<IReadOnlyList<string>> ArgumentsAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
     {
@@ -181,7 +187,7 @@ internal sealed class HealthProbe(
     }
 
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, EtcdAccess access,
         CancellationToken cancellationToken)
@@ -195,8 +201,8 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <exception cref="EtcdClusterException">The call's own error.</exception>
-    /// <exception cref="EtcdSshException">The host it is reached through cannot be.</exception>
+    /// <exception cref="EtcdClusterException">The request failed. The error ID comes from <paramref name="call"/>.</exception>
+    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<T> CallAsync<T>(
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(

@@ -1,15 +1,15 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Asks running members how they are; the seam that lets waiting and reporting be tested without etcd.</summary>
+/// <summary>Sends requests to running members. The interface allows waiting and reporting to be tested without etcd.</summary>
 internal interface IEtcdHealthClient
 {
     /// <summary>
-    /// Judges one endpoint over a connection of its own, as <c>etcdctl endpoint health</c> of 3.5 and newer does: healthy is a linearizable
-    /// read that succeeds (or is answered by "permission denied"), and no alarm anywhere in the cluster. Members of 3.4 are held to the
-    /// same rule, although etcdctl 3.4 ignores alarms. The status comes with it, also without quorum.
+    /// Checks one endpoint over a new connection, like <c>etcdctl endpoint health</c> in 3.5 and later. The endpoint is healthy if a
+    /// linearizable read succeeds (or returns "permission denied") and the cluster has no alarm. The same rule applies to 3.4 members,
+    /// although etcdctl 3.4 ignores alarms. The result includes the member's status, even without quorum.
     /// </summary>
-    /// <param name="commandTimeout">Bound of the whole check; more than zero, at most a day. Null: 5 s, etcdctl's own.</param>
-    /// <returns>A row in every case; what went wrong is its <see cref="EtcdEndpointHealth.Error"/>.</returns>
+    /// <param name="commandTimeout">The timeout of the whole check: more than zero, at most one day. Null means 5 s, as in etcdctl.</param>
+    /// <returns>Always a result. A failure is reported in <see cref="EtcdEndpointHealth.Error"/>.</returns>
     Task<EtcdEndpointHealth> CheckAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -17,22 +17,22 @@ internal interface IEtcdHealthClient
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Asks one member who the members are, as <c>--cluster</c> of etcdctl does. The answer is the member's own view, so that it comes
-    /// without quorum too; a member cut off from the others may not know of a recent change. Right after a check that succeeded it is the
-    /// cluster's: the linearizable read brought the member up to date, also in etcd 3.4 and older, which have no linearizable list.
+    /// Returns one member's local member list, like etcdctl's <c>--cluster</c>. The call works without quorum, so a partitioned member may
+    /// return a stale list. Directly after a successful health check the list is current, because the linearizable read brought the member
+    /// up to date. This also holds for etcd 3.4 and older, which have no linearizable member list.
     /// </summary>
-    /// <param name="commandTimeout">Bound of the whole call; more than zero, at most a day. Null: 5 s.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>: no answer, or an error for one.</exception>
+    /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>: the member did not respond, or returned an error.</exception>
     Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
         TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Asks the leader to hand its leadership to another member, and waits until it has.</summary>
-    /// <param name="targetId">Member ID in hex. One that is dead lets the call hang until its time is over.</param>
-    /// <param name="commandTimeout">Bound of the whole call; more than zero, at most a day. Null: 5 s.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>: no answer in time, or an error for one.</exception>
+    /// <summary>Transfers leadership from the leader to another member, and waits until the transfer is complete.</summary>
+    /// <param name="targetId">The new leader's member ID in hex. If that member is down, the call hangs until the timeout.</param>
+    /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>: the call timed out, or the leader returned an error.</exception>
     Task MoveLeaderAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -40,10 +40,10 @@ internal interface IEtcdHealthClient
         TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Sends a change of the members once; any member that votes passes it on to the leader.</summary>
-    /// <param name="commandTimeout">Bound of the whole call; more than zero, at most a day. Null: 5 s.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>: an error, or no answer in time; then it may be done all the
-    /// same.</exception>
+    /// <summary>Sends a membership change once, without retries. Any voter forwards the change to the leader.</summary>
+    /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>: the member returned an error, or the call timed out. After a
+    /// timeout the change may still have been applied.</exception>
     Task ChangeMembersAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -51,10 +51,10 @@ internal interface IEtcdHealthClient
         TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Has a member hash all its data of one revision, which reads every key.</summary>
-    /// <param name="revision">The revision; 0: its newest.</param>
-    /// <param name="commandTimeout">Bound of the whole call; more than zero, at most a day. Null: 5 s.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>: no answer in time, or an error for one.</exception>
+    /// <summary>Returns a member's hash of all its data at one revision. The member reads every key to compute the hash.</summary>
+    /// <param name="revision">The revision; 0 for the member's latest revision.</param>
+    /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>: the call timed out, or the member returned an error.</exception>
     Task<EtcdDataHash> HashAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -62,9 +62,10 @@ internal interface IEtcdHealthClient
         TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Has a member stream its database, as <c>etcdctl snapshot save</c> does, with the SHA-256 of all of it at the end.</summary>
-    /// <param name="progress">Told the bytes that came, and the bytes there are.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>: an error, or nothing came for half a minute.</exception>
+    /// <summary>Streams a snapshot from a member, like <c>etcdctl snapshot save</c>. The stream ends with the database's SHA-256.</summary>
+    /// <param name="progress">Called with the bytes received and the total bytes.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>: the member returned an error, or sent no data for 30
+    /// s.</exception>
     Task SaveSnapshotAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -72,8 +73,8 @@ internal interface IEtcdHealthClient
         Action<long, long>? progress = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Has a member do something with its data.</summary>
-    /// <exception cref="EtcdClusterException">The call's own error: no answer in its time, or an error for one.</exception>
+    /// <summary>Sends a request, such as a maintenance request, to a member.</summary>
+    /// <exception cref="EtcdClusterException">The request timed out or failed. The error ID comes from <paramref name="call"/>.</exception>
     Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default);
 }

@@ -4,8 +4,10 @@ using ClusterClient = Etcdserverpb.Cluster.ClusterClient;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>A change of who a cluster's members are. An answer may be lost though the change was made: so each knows what the list of
-/// members looks like then.</summary>
+/// <summary>
+/// A membership change. The response may be lost although the change was applied, so each change can check the member list to see whether
+/// it is done.
+/// </summary>
 internal abstract record MemberChange
 {
     public abstract bool IsDone(IReadOnlyList<EtcdQuorumMember> members);
@@ -15,7 +17,7 @@ internal abstract record MemberChange
     private protected static ulong Number(string id) => ulong.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 }
 
-/// <summary>A member is added that does not vote yet. etcd 3.3 and older do not know such, and would let it vote at once.</summary>
+/// <summary>Adds a learner. etcd 3.3 and older do not support learners, and would add the member as a voter.</summary>
 internal sealed record LearnerAdded(string PeerUrl) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.PeerUrls.Contains(PeerUrl));
@@ -26,7 +28,7 @@ internal sealed record LearnerAdded(string PeerUrl) : MemberChange
     public override string ToString() => $"add {PeerUrl} as a learner";
 }
 
-/// <summary>A learner votes from now on.</summary>
+/// <summary>Promotes a learner to a voter.</summary>
 internal sealed record LearnerPromoted(string Id) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.Id == Id && !m.IsLearner);
@@ -34,10 +36,10 @@ internal sealed record LearnerPromoted(string Id) : MemberChange
     public override Task SendAsync(ClusterClient cluster, CancellationToken cancellationToken)
         => cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = Number(Id) }, cancellationToken: cancellationToken).ResponseAsync;
 
-    public override string ToString() => $"let learner {Id} vote";
+    public override string ToString() => $"promote learner {Id}";
 }
 
-/// <summary>A member's peers reach it elsewhere from now on. It must vote: some etcd 3.5 and 3.6 let a learner vote by this.</summary>
+/// <summary>Changes a member's peer URL. The member must be a voter: in some 3.5 and 3.6 releases this call promotes a learner.</summary>
 internal sealed record MemberMoved(string Id, string PeerUrl) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.Id == Id && m.PeerUrls.Contains(PeerUrl));
@@ -45,10 +47,10 @@ internal sealed record MemberMoved(string Id, string PeerUrl) : MemberChange
     public override Task SendAsync(ClusterClient cluster, CancellationToken cancellationToken) => cluster.MemberUpdateAsync(
         new MemberUpdateRequest { ID = Number(Id), PeerURLs = { PeerUrl } }, cancellationToken: cancellationToken).ResponseAsync;
 
-    public override string ToString() => $"member {Id} is at {PeerUrl}";
+    public override string ToString() => $"set the peer URL of member {Id} to {PeerUrl}";
 }
 
-/// <summary>A member leaves; its etcd, where one runs, ends by itself and is never let in again.</summary>
+/// <summary>Removes a member. If the member's etcd is running, it exits on its own, and it can never rejoin with the same ID.</summary>
 internal sealed record MemberRemoved(string Id) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.All(m => m.Id != Id);

@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>What a member's metrics say, in the text format of Prometheus.</summary>
+/// <summary>A member's metrics, parsed from the Prometheus text format.</summary>
 internal sealed class MetricsPage
 {
     private readonly Dictionary<string, double> _values = new(StringComparer.Ordinal);
     private readonly MetricsPage? _earlier;
 
-    /// <param name="text">The page.</param>
-    /// <param name="at">When it was written, by the host's clock.</param>
-    /// <param name="earlier">Another page of the same process: then what is counted is counted from there. Null: from its start.</param>
+    /// <param name="text">The metrics text.</param>
+    /// <param name="at">The time of the scrape, by the host's clock.</param>
+    /// <param name="earlier">An earlier scrape of the same process, as the baseline for counters; null to count from process start.</param>
     public MetricsPage(string text, DateTimeOffset at, MetricsPage? earlier = null)
     {
         foreach (string line in text.Split('\n').Where(line => line.Length > 0 && line[0] != '#'))
@@ -30,18 +30,18 @@ internal sealed class MetricsPage
 
     private DateTimeOffset At { get; }
 
-    /// <summary>Time in which was counted what is counted; null: not told.</summary>
+    /// <summary>The period that the counters cover; null if etcd does not report its start time.</summary>
     public TimeSpan? Counted => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)
         : null;
 
-    /// <summary>A value that goes up and down; null: this etcd does not tell it.</summary>
+    /// <summary>Returns the value of a gauge; null if this etcd does not report the metric.</summary>
     public double? Gauge(string name) => _values.TryGetValue(name, out double value) ? value : null;
 
-    /// <summary>How much a counter grew.</summary>
+    /// <summary>Returns the increase of a counter since the baseline.</summary>
     public double? Count(string name) => Gauge(name) - (_earlier?.Gauge(name) ?? 0);
 
-    /// <summary>The values that a label has, such as the peers' IDs.</summary>
+    /// <summary>Returns the values of a label, such as the peer IDs.</summary>
     public IEnumerable<string> Labels(string name, string label)
     {
         string start = $"{name}{{{label}=\"";
@@ -49,9 +49,10 @@ internal sealed class MetricsPage
             .Select(key => key[start.Length..key.IndexOf('"', start.Length)]).Distinct();
     }
 
-    /// <summary>What 99 of 100 durations stayed below, in seconds, as Prometheus' histogram_quantile has it. Null: nothing was
-    /// measured.</summary>
-    /// <param name="label">A label that comes first, <c>To="1234",</c>; empty: none.</param>
+    /// <summary>
+    /// Returns the 99th percentile of a histogram in seconds, like Prometheus' histogram_quantile; null if there are no samples.
+    /// </summary>
+    /// <param name="label">A label that precedes <c>le</c>, such as <c>To="1234",</c>; empty for none.</param>
     public double? Percentile99(string histogram, string label = "")
     {
         string start = $"{histogram}_bucket{{{label}le=\"";

@@ -4,13 +4,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>What a listener of etcd shows whoever connects. It comes before the client's certificate is asked for, so that none is needed,
-/// also not a peer's; nor a quorum.</summary>
+/// <summary>
+/// Reads the certificate that an etcd client port or peer port presents. The server sends it before requesting the client's certificate, so
+/// neither a client certificate nor a quorum is needed.
+/// </summary>
 internal static class ServedCertificate
 {
-    /// <summary>Reads the certificate, PEM, and intermediates behind it. It is not judged.</summary>
-    /// <param name="client">Shown in return, so that etcd logs no client that it refused; null: nothing.</param>
-    /// <exception cref="EtcdConnectionException">None was shown; also when <paramref name="cancellation"/> fired meanwhile.</exception>
+    /// <summary>Returns the server certificate, followed by its intermediates, as PEM. The certificate is not validated.</summary>
+    /// <param name="client">The client certificate to present, so that etcd does not log a rejected connection; null for none.</param>
+    /// <exception cref="EtcdConnectionException">The server presented no certificate, or <paramref name="cancellation"/> was
+    /// canceled.</exception>
     public static async Task<string> ReadAsync(EtcdEndpoint endpoint, X509Certificate2? client, CancellationToken cancellation)
     {
         string? shown = null;
@@ -26,7 +29,7 @@ internal static class ServedCertificate
                 shown = string.Concat(all.DistinctBy(c => c.Thumbprint).Select(c => c.ExportCertificatePem() + "\n"));
                 return true;
             },
-            // In TLS 1.2 the server refuses the client without a certificate before the other is called.
+            // In TLS 1.2 the server refuses a client without a certificate before the validation callback runs.
             LocalCertificateSelectionCallback = (_, _, _, certificate, _) =>
             {
                 shown ??= (certificate as X509Certificate2)?.ExportCertificatePem();

@@ -3,11 +3,13 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>What etcd is asked, and told, before its members get another version.</summary>
+/// <summary>The requests that are sent to etcd before an upgrade or a downgrade.</summary>
 internal static class VersionChange
 {
-    /// <summary>Whether users must log in. Nobody's name is tried: etcd 3.4 has no AuthStatus, and later ones answer it to root
-    /// only.</summary>
+    /// <summary>
+    /// Checks whether authentication is enabled, by logging in with an empty user name. etcd 3.4 has no AuthStatus call, and later versions
+    /// allow it only for root.
+    /// </summary>
     public static EtcdCall<bool> IsAuthenticationOn { get; } = new(
         EtcdError.EtcdAuthenticationUnknown, "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
@@ -22,13 +24,13 @@ internal static class VersionChange
             }
         });
 
-    /// <summary>Asks whether the cluster may go back to a version, and changes nothing.</summary>
-    /// <param name="target">One minor before the cluster's: <c>3.5</c>.</param>
+    /// <summary>Checks whether the cluster can be downgraded to a version. Changes nothing.</summary>
+    /// <param name="target">The minor version directly below the cluster version, such as <c>3.5</c>.</param>
     public static EtcdCall<bool> ValidateDowngrade(string target)
         => Downgrade(DowngradeRequest.Types.DowngradeAction.Validate, target);
 
-    /// <summary>Has the cluster work as an older version, and make its data fit for it.</summary>
-    /// <param name="target">As for <see cref="ValidateDowngrade"/>; null: it goes back no more.</param>
+    /// <summary>Enables a downgrade: the cluster lowers its cluster version and migrates its data to the older version.</summary>
+    /// <param name="target">The version, as for <see cref="ValidateDowngrade"/>; null cancels the downgrade.</param>
     public static EtcdCall<bool> SetDowngrade(string? target) => Downgrade(
         target is null ? DowngradeRequest.Types.DowngradeAction.Cancel : DowngradeRequest.Types.DowngradeAction.Enable, target ?? "");
 

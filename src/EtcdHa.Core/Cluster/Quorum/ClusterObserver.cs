@@ -5,14 +5,17 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Makes the one view of a running cluster: asks all members, and hosts where it matters; knows how long it has been so.</summary>
-/// <param name="hosts">Null: no host is looked at, so that a member that does not answer stays unknown.</param>
-/// <param name="hostTime">Allowed for a host's answer: as long as a member has, 5 s unless told. A login that takes longer goes on, and the
-/// next look finds it.</param>
+/// <summary>
+/// Builds the <see cref="ClusterView"/> of a running cluster. It queries all members, and their hosts where needed, and tracks how long the
+/// cluster's state has been unchanged.
+/// </summary>
+/// <param name="hosts">Null to inspect no hosts. The state of a member that does not respond then stays unknown.</param>
+/// <param name="hostTime">The timeout for a host query; by default 5 s, as for a member. A slower SSH login continues in the background,
+/// and the next observation uses it.</param>
 internal sealed class ClusterObserver(
     EtcdTopology topology, IEtcdClusterClient health, ClusterHosts? hosts, TimeProvider clock, TimeSpan? hostTime = null)
 {
-    // Whoever says that there are none, or more than any cluster has, lies.
+    // A member list that is empty or longer than this is treated as invalid.
     private const int MostMembers = 64;
 
     private static readonly TimeSpan PromptAnswer = TimeSpan.FromSeconds(1);
@@ -20,13 +23,14 @@ internal sealed class ClusterObserver(
     private readonly TimeSpan _hostTime = hostTime ?? EtcdHealthClient.DefaultCommandTimeout;
     private (ClusterView View, long At)? _last;
 
-    /// <summary>How long the cluster has been as it is counts from the next look on.</summary>
+    /// <summary>Discards the last observation, so that the stability period starts again at the next observation.</summary>
     public void Forget() => _last = null;
 
-    /// <summary>The leader of the last look has handed over as it was asked to: that one term more is no unrest.</summary>
+    /// <summary>Records a requested leadership transfer, so that the resulting new term does not restart the stability period.</summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
-    /// <param name="disturbed">Members whose hosts are looked at, too; others' only where a member does not answer at once.</param>
+    /// <param name="disturbed">The members whose hosts are always inspected. Other hosts are inspected only if a member does not respond
+    /// promptly.</param>
     public async Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> disturbed, CancellationToken cancellationToken)
     {
         long at = clock.GetTimestamp();
@@ -43,7 +47,7 @@ internal sealed class ClusterObserver(
         await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
         IReadOnlyList<EtcdEndpointHealth> rows = await asking;
 
-        // Of members of several clusters the one counts that most of them are in.
+        // If the members belong to several clusters, use the cluster with the most members.
         string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId).MaxBy(g => g.Count())?.Key;
         EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
         IReadOnlyList<EtcdClusterMember>? list =
@@ -53,7 +57,7 @@ internal sealed class ClusterObserver(
             ? [.. topology.Members.Select(m => Of(m, null, rows.First(r => r.Member == m), seen.GetValueOrDefault(m.Name), clusterId))]
             : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
         EtcdMember[] order = [.. topology.Members];
-        // Of two entries that are one member's the one that serves comes first, and counts as it.
+        // If two list entries match one topology member, the healthy entry sorts first and represents that member.
         members =
         [
             .. members.OrderBy(m => m.Member is null ? order.Length : Array.IndexOf(order, m.Member))
@@ -84,15 +88,15 @@ internal sealed class ClusterObserver(
     private static IEnumerable<string> Problems(
         IReadOnlyList<EtcdQuorumMember> members, bool isListKnown, (string?, ulong?)[] leaders) =>
     [
-        .. isListKnown ? [] : (string[])["no member told who the members are; those of the topology are shown"],
+        .. isListKnown ? [] : (string[])["no member returned the member list; the topology's members are shown instead"],
         .. members.Where(m => !ClusterView.Works(m)).Select(m => $"{m.Name}: {m.Reason}"),
-        .. members.Where(m => m.Member is null).Select(m => $"{m.Name} is a member and not in the topology"),
-        .. leaders.Length < 2 ? [] : (string[])["the members do not agree on a leader and its term"],
+        .. members.Where(m => m.Member is null).Select(m => $"{m.Name} is a cluster member but is not in the topology"),
+        .. leaders.Length < 2 ? [] : (string[])["the members do not agree on the leader and the Raft term"],
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // An endpoint is the member it says it is, whatever the topology thinks: two that lead to one member are one. A member is on the host
-    // its peers reach it at, whatever its name; where neither tells, its host knows what it is called.
+    // An endpoint is identified by the member ID that it reports, not by the topology, so two endpoints can be one member. A list entry is
+    // matched to the topology by peer URL, then by name, then by the responding endpoint, then by the --name on each host.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -104,7 +108,7 @@ internal sealed class ClusterObserver(
             ?? topology.Members.FirstOrDefault(m => seen.GetValueOrDefault(m.Name)?.Settings?["name"] == entry.Name);
         EtcdEndpointHealth? row = own ?? rows.FirstOrDefault(r => r.Member == member && r.MemberId is null);
 
-        // One that moves answers where it did until it starts anew.
+        // A member whose address is changing responds at its old client URL until it restarts.
         if (row?.MemberId is null && entry.ClientUrls.Count > 0
             && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
         {
@@ -116,13 +120,13 @@ internal sealed class ClusterObserver(
         return Of(member, entry, row ?? Unasked(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
 
-    // Members may advertise one URL, such as a balancer's: another's answer says nothing of the one that was asked for.
+    // Members may advertise the same URL, such as a load balancer's. A response from another member says nothing about this member.
     private static EtcdEndpointHealth Misled(EtcdEndpointHealth row) => new()
     {
         Endpoint = row.Endpoint,
         Healthy = false,
         Took = row.Took,
-        Error = $"another member, {row.MemberId}, answers at its URL",
+        Error = $"a different member, {row.MemberId}, responds at this member's URL",
     };
 
     private static EtcdEndpointHealth Unasked(EtcdClusterMember entry) => new()
@@ -132,18 +136,18 @@ internal sealed class ClusterObserver(
         HasQuorum = false,
         MemberId = entry.Id,
         Took = default,
-        Error = "it was added and has never started",
+        Error = "the member was added but has never started",
     };
 
     private static EtcdQuorumMember Of(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
     {
         (EtcdMemberService service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
-                ? (EtcdMemberService.NotServing, $"it runs in another cluster, {other}")
+                ? (EtcdMemberService.NotServing, $"the member belongs to another cluster, {other}")
             : row.HasQuorum == true ? (EtcdMemberService.Serving, "")
-            : row.HasQuorum == false ? (EtcdMemberService.NotServing, row.Healthy ? $"it is a {row.Role}" : row.Error)
+            : row.HasQuorum == false ? (EtcdMemberService.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
             : host is { Own.Count: 0 }
-                ? (EtcdMemberService.NotServing, host.Stopped is null ? "no etcd runs on its host" : "Stop-EtcdMember stopped it")
+                ? (EtcdMemberService.NotServing, host.Stopped is null ? "etcd is not running on the host" : "stopped by Stop-EtcdMember")
             : (EtcdMemberService.Unknown, row.Error);
         return new EtcdQuorumMember
         {
@@ -159,7 +163,7 @@ internal sealed class ClusterObserver(
         };
     }
 
-    // A host that cannot be looked at says nothing, which counts against whoever wants to disturb.
+    // A host that cannot be inspected is left out of the view. The missing facts count against a disruption.
     private Task ObserveHostAsync(
         IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
         => hosts is null ? Task.CompletedTask : Task.WhenAll(members.Select(async member =>

@@ -4,65 +4,72 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// A running cluster as it is at one moment, and since when it has been so: who votes by etcd's own list, which host is which member, what
-/// is not known. Everything that may disturb it is decided on such a view (<see cref="QuorumRule"/>), never on what a topology or a
-/// manifest says.
+/// The state of a running cluster at one moment, and how long that state has lasted: the voters in etcd's member list, the host of each
+/// member, and what is unknown. <see cref="QuorumRule"/> decides every disruption from this view, never from a topology or a manifest.
 /// </summary>
 internal sealed record ClusterView
 {
     public required EtcdQuorum Quorum { get; init; }
 
-    /// <summary>What the hosts told, by the topology's member; a host that was not asked, or did not answer, is missing.</summary>
+    /// <summary>The host facts by topology member name. Hosts that were not queried or did not respond are missing.</summary>
     public required IReadOnlyDictionary<string, HostEtcd> Hosts { get; init; }
 
-    /// <summary>The leader and its term where every member that serves names the same; else null.</summary>
+    /// <summary>The leader and its term if all healthy members agree on them; otherwise null.</summary>
     public (string LeaderId, ulong Term)? Leader { get; init; }
 
-    /// <summary>The member that this leader has handed over to since, as it was asked to; null: none.</summary>
+    /// <summary>
+    /// The ID of the member to which leadership was transferred on request after this observation; null if there was no transfer.
+    /// </summary>
     public string? SuccessorId { get; init; }
 
-    /// <summary>True when some member's data is corrupt.</summary>
+    /// <summary>Whether a healthy member reports the CORRUPT alarm.</summary>
     public bool IsCorrupt { get; init; }
 
-    /// <summary>How long all that serve have served, under one leader and term, or the one it was asked to hand over to.</summary>
+    /// <summary>
+    /// How long the set of healthy members, the leader and the term have been unchanged. A requested leadership transfer does not count as
+    /// a change.
+    /// </summary>
     public TimeSpan SteadyFor { get; init; }
 
-    /// <summary>How long the quorum has surely been lost.</summary>
+    /// <summary>How long the quorum is known to have been lost.</summary>
     public TimeSpan LostFor { get; init; }
 
-    /// <summary>True when every host of the topology was looked at and none runs an etcd of it, and no member answers.</summary>
+    /// <summary>Whether no member responds and every host of the topology was inspected and runs no etcd of this cluster.</summary>
     public bool IsNothingRunning => Quorum is { IsListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
-    /// <summary>Whether the quorum is lost for more than the moment of an election or an overload.</summary>
-    /// <param name="steady">Time a cluster must have been as it is; six times that where enough etcds run.</param>
+    /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
+    /// <param name="steady">How long the quorum must have been lost. Six times this period applies if enough etcd processes are
+    /// running.</param>
     public bool IsQuorumLost(TimeSpan steady) => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? steady : 6 * steady);
 
-    /// <summary>True when a quorum cannot come about, as it is known that too few etcds run.</summary>
+    /// <summary>Whether so many voters are known to be down that a quorum is impossible.</summary>
     public bool TooFewRun => Quorum.Members.Count(m => !m.IsLearner && !IsDown(m.Member)) < Quorum.Quorum;
 
-    /// <summary>The member of the running cluster that a member of the topology is; null when it is none.</summary>
+    /// <summary>Returns the cluster member that matches a topology member; null if the cluster has no such member.</summary>
     public EtcdQuorumMember? Find(EtcdMember member) => Quorum.Members.FirstOrDefault(m => m.Member?.Name == member.Name);
 
     private bool IsDown(EtcdMember? member) => member is not null && Hosts.TryGetValue(member.Name, out HostEtcd? host) && !host.MayRun;
 
-    /// <summary>The member to ask for all: the leader, where it can be asked. Null: none serves.</summary>
+    /// <summary>The healthy topology member to send cluster-wide requests to, preferably the leader; null if there is none.</summary>
     public EtcdMember? Endpoint
         => Quorum.Members.Where(m => m is { Service: EtcdMemberService.Serving, Member: not null }).MaxBy(m => m.IsLeader)?.Member;
 
-    /// <summary>True for a member that serves, and for a learner that does what learners do.</summary>
+    /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public static bool Works(EtcdQuorumMember member)
         => member.Service == EtcdMemberService.Serving || member is { IsLearner: true, Health.Healthy: true };
 
-    /// <summary>The minor of etcd that the data is of: from 3.6 on each member tells it; before, it is the oldest member's. Null: nobody
-    /// told.</summary>
+    /// <summary>
+    /// The etcd minor version of the data. From 3.6 on, members report it as their storage version. Before 3.6 it is the lowest member
+    /// version. Null if no member reported a version.
+    /// </summary>
     public int? DataMinor => Quorum.Members.Max(m => EtcdImage.MinorOf(m.Health?.StorageVersion))
         ?? Quorum.Members.Min(m => EtcdImage.MinorOf(m.Health?.Version));
 
-    /// <summary>The alarms that members have raised; such as NOSPACE, with which no write is taken.</summary>
+    /// <summary>The active alarms, such as NOSPACE, which blocks writes.</summary>
     public IEnumerable<string> Alarms => Quorum.Members.SelectMany(m => m.Health?.Alarms ?? []).Distinct();
 
-    /// <summary>The cluster as it is once some members serve that do not.</summary>
+    /// <summary>Returns the view as it would be if the given members were healthy.</summary>
     public ClusterView WithHealthy(IReadOnlyCollection<EtcdMember> members) => this with
     {
         Quorum = Quorum with
@@ -75,9 +82,9 @@ internal sealed record ClusterView
         },
     };
 
-    /// <summary>The same view, knowing how long it has been so.</summary>
-    /// <param name="earlier">The view before; null: this is the first.</param>
-    /// <param name="passed">Time between the two.</param>
+    /// <summary>Returns this view with <see cref="SteadyFor"/> and <see cref="LostFor"/> continued from the previous view.</summary>
+    /// <param name="earlier">The previous view; null if this is the first.</param>
+    /// <param name="passed">The time between the two views.</param>
     public ClusterView After(ClusterView? earlier, TimeSpan passed) => earlier is null ? this : this with
     {
         SteadyFor = IsLedAs(earlier) && Serving.SetEquals(earlier.Serving) ? earlier.SteadyFor + passed : TimeSpan.Zero,

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
-    // The journal of the running kubelet, for a little longer than the longest back-off. Old kubelets write "Back-off".
+    // Reads the running kubelet's journal for slightly longer than the longest back-off. Old kubelets write "Back-off".
     private const string Script = $$"""
         kubelet=$(systemctl show -p MainPID -- {{MemberSteps.KubeletUnit}})
         journalctl "_PID=${kubelet#*MainPID=}" --since "@$(($(date +%s) - 330))" --no-pager -q -o cat 2>/dev/null |
@@ -29,7 +29,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     /// <summary>The length of the last back-off that the kubelet reported for etcd, such as <c>5m0s</c>; empty if there is none.</summary>
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
 
-    /// <summary>Begins a new start of a member, whose back-off may be cleared again.</summary>
+    /// <summary>Marks a new start of a member, so that its back-off may be cleared again.</summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
     /// <summary>Call this repeatedly while waiting for a member. It checks the host every few seconds, so a quick start costs nothing. It
@@ -39,7 +39,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
             ? ClearAsync(member, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Clears the back-off if there is one. A failure is only a warning: the caller's wait goes on, and so does its rollback.</summary>
+    /// <summary>Clears the back-off if there is one. A failure is only a warning, so the caller can still wait and roll back.</summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         try
@@ -51,7 +51,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
         catch (EtcdHaException e)
         {
             _checkedAt[member.Name] = null;
-            log.Warning($"{member}: the kubelet's crash back-off could not be cleared, so etcd may start up to five minutes later. {e.Message}");
+            log.Warning($"{member}: the kubelet's crash back-off could not be cleared, so etcd may start up to five minutes later. "
+                + e.Message);
         }
     }
 

@@ -2,13 +2,15 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Whether members hold the same data: their hashes of one revision. They say something only where all have compacted as
-/// far.</summary>
+/// <summary>
+/// Checks whether members hold the same data, by comparing their hashes at one revision. The hashes are comparable only if all members have
+/// the same compact revision.
+/// </summary>
 internal static class DataComparison
 {
     private const int Tries = 5;
 
-    /// <returns>One row a member of the running cluster.</returns>
+    /// <returns>One result per member of the running cluster.</returns>
     public static async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
@@ -23,10 +25,11 @@ internal static class DataComparison
             }
         }
 
-        return [.. rows.Select(r => r.Hash is null ? r : r with { Reason = "the members had compacted to other revisions each time" })];
+        return [.. rows.Select(r => r.Hash is null ? r : r with { Reason = "the members' compact revisions differed in every attempt" })];
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>; <c>EtcdDataNotCompared</c>: it could not be told.</exception>
+    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>; <c>EtcdDataNotCompared</c>: the data could not be
+    /// compared.</exception>
     public static async Task RequireSameAsync(IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdDataComparison[] others =
@@ -41,7 +44,7 @@ internal static class DataComparison
         }
     }
 
-    /// <summary>As <see cref="RequireSameAsync"/>, but what could not be told is only warned of.</summary>
+    /// <summary>Works like <see cref="RequireSameAsync"/>, but only warns if the data could not be compared.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
     public static async Task CheckAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
@@ -52,11 +55,13 @@ internal static class DataComparison
         }
         catch (EtcdClusterException e) when (e.Id == EtcdError.EtcdDataNotCompared)
         {
-            warn($"{e.Message} Compare it with Compare-EtcdData.");
+            warn($"{e.Message} Run Compare-EtcdData to compare the data.");
         }
     }
 
-    /// <summary>As <see cref="CheckAsync"/>, where all members run one version: those of different ones do not hash alike.</summary>
+    /// <summary>
+    /// Runs <see cref="CheckAsync"/> only if all members run the same etcd version, because different versions compute different hashes.
+    /// </summary>
     public static Task CheckOfOneVersionAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
         => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1
@@ -89,8 +94,10 @@ internal static class DataComparison
         }
     }
 
-    /// <summary>The disturbance with what <see cref="QuorumRule"/> must know of the data: for a removal under the alarm CORRUPT, whose
-    /// is odd.</summary>
+    /// <summary>
+    /// Adds the members with divergent data to a disruption. <see cref="QuorumRule"/> needs them to decide on a removal while the CORRUPT
+    /// alarm is active.
+    /// </summary>
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
@@ -99,14 +106,14 @@ internal static class DataComparison
             return disruption;
         }
 
-        // Where all have answered and no data is that of most, only the operator can choose.
+        // If all members responded and no hash has a majority, the operator must choose, so every member counts as divergent.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.Undecided);
         return disruption with { DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
     }
 
-    // Equal hashes at the lowest revision prove nothing if a member never gets the later ones, as in an empty cluster with the same ID.
-    // After a linearizable read a member has every revision that any member had before the read.
+    // Equal hashes at the lowest revision are not enough if a member never receives the later revisions, as in an empty cluster with the
+    // same ID. After a linearizable read, a member has every revision that any member had before the read.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -134,7 +141,7 @@ internal static class DataComparison
                 : r)];
     }
 
-    // Most of all members: one that did not answer may be on either side.
+    // A hash needs a majority of all members, because a member that did not respond could have either hash.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];
@@ -161,7 +168,7 @@ internal static class DataComparison
                 Member = member.Member,
                 Name = member.Name,
                 State = EtcdDataState.Unknown,
-                Reason = member.Member is null ? "it is not in the topology" : member.Reason,
+                Reason = member.Member is null ? "the member is not in the topology" : member.Reason,
             };
             if (member.Member is null || !ClusterView.Works(member))
             {

@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Something that is about to be done to members that run.</summary>
-/// <param name="Members">To whom; all of them are away at the same time.</param>
+/// <summary>A planned action on running members, such as a restart or a removal.</summary>
+/// <param name="Members">The affected members. All of them are unavailable at the same time.</param>
 internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember> Members)
 {
     public Disruption(EtcdQuorumStep step, EtcdMember member)
@@ -9,21 +9,21 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     {
     }
 
-    /// <summary>The ID of a member that it is done to and that the topology does not have; null: none.</summary>
+    /// <summary>The ID of an affected member that is not in the topology; null if there is none.</summary>
     public string? OtherId { get; init; }
 
-    /// <summary>The names of members whose data is not that of most; null: it was not compared.</summary>
+    /// <summary>The names of the members whose data differs from the majority's; null if the data was not compared.</summary>
     public IReadOnlyList<string>? DivergentMembers { get; init; }
 
-    /// <summary>False for the start or restart of the kubelet itself.</summary>
+    /// <summary>Whether the action needs a running kubelet. False when the action starts or restarts the kubelet itself.</summary>
     public bool NeedsKubelet { get; init; } = true;
 
-    /// <summary>True when the members are away for a while, or for good.</summary>
+    /// <summary>Whether the action makes the members unavailable, temporarily or indefinitely.</summary>
     public bool TakesAway => Step is EtcdQuorumStep.Restart or EtcdQuorumStep.Stop or EtcdQuorumStep.Defragment;
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
 
-    /// <summary>What the cluster has of them.</summary>
+    /// <summary>Returns the affected members that are in the running cluster.</summary>
     public IEnumerable<EtcdQuorumMember> In(ClusterView view) => Members.Select(view.Find)
         .Append(OtherId is null ? null : view.Quorum.Members.FirstOrDefault(m => m.Id == OtherId)).OfType<EtcdQuorumMember>();
 }

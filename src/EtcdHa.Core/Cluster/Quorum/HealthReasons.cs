@@ -4,13 +4,15 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Says why members are not healthy: what their endpoints said, and etcd's log or why it never started, where that can be
-/// told soon.</summary>
+/// <summary>
+/// Explains why members are unhealthy. It combines each endpoint's error with etcd's log, or with the reason why etcd did not start, if the
+/// host responds in time.
+/// </summary>
 internal sealed class HealthReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
 
-    /// <param name="maxAge">Older lines of etcd's log are not quoted.</param>
+    /// <param name="maxAge">The maximum age of the etcd log lines to quote.</param>
     public async Task<string> OfAsync(
         EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken, TimeSpan? maxAge = null)
         => string.Join("; ", await Task.WhenAll(rows.Where(r => !r.Healthy).Select(async row =>
@@ -22,9 +24,9 @@ internal sealed class HealthReasons(ClusterHosts hosts)
     private async Task<string> CauseAsync(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge, CancellationToken cancellationToken)
         => await LogAsync(topology, member, cancellationToken, maxAge) is { Length: > 0 } log ? $"etcd's log: {log}"
             : await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), LogTime, cancellationToken) is not { } host ? ""
-            : host is { IsKubeletRunning: false, Own.Count: 0 } ? "the kubelet does not run; journalctl -u kubelet on the host tells why"
+            : host is { IsKubeletRunning: false, Own.Count: 0 } ? "the kubelet is not running; run journalctl -u kubelet on the host"
             : await LacksImageAsync(topology, member, cancellationToken)
-                ? $"{EtcdImage.For(topology)} is not on the host; Install-EtcdImage pulls it, or tells why it cannot"
+                ? $"image {EtcdImage.For(topology)} is not on the host; run Install-EtcdImage to pull it or to see why the pull fails"
             : "";
 
     private async Task<bool> LacksImageAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
@@ -32,7 +34,7 @@ internal sealed class HealthReasons(ClusterHosts hosts)
             && ImagePuller.ToolOf(facts) is { } tool
             && await hosts.TryQueryAsync(member, tool.Query(EtcdImage.For(topology)), LogTime, cancellationToken) is "";
 
-    /// <summary>What etcd said last on a member's host; empty when the host does not answer, or not in time.</summary>
+    /// <summary>Returns the last message of etcd's log on a member's host; empty if the host does not respond in time.</summary>
     public async Task<string> LogAsync(
         EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken, TimeSpan? maxAge = null)
         => await hosts.TryQueryAsync(member, EtcdLog.Query(topology, member, maxAge), LogTime, cancellationToken) ?? "";

@@ -7,14 +7,18 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>A client's pair of a member's host, for a workstation without its staging folder: the healthcheck client's, else another that
-/// etcd takes for a client's. Kept in memory only.</summary>
+/// <summary>
+/// Reads a client certificate and key from a member's host, for a workstation that has no staging folder. It prefers the healthcheck-client
+/// certificate, then any other that etcd accepts from a client. The key is kept only in memory.
+/// </summary>
 internal static class HostCredentials
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Asks all hosts, as one may be out of reach, and takes that of the first which answers with one; null when none
-    /// does.</summary>
+    /// <summary>
+    /// Returns the credentials from the first host that has them; null if no host does. All hosts are tried, because some may be
+    /// unreachable.
+    /// </summary>
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
@@ -57,8 +61,10 @@ internal static class HostCredentials
         }
     }
 
-    /// <summary>Reads it; null where the host has none whole.</summary>
-    /// <param name="files">Where the member's certificates are.</param>
+    /// <summary>
+    /// Reads client credentials from one host; null if the host has no complete set of CA certificate, certificate and key.
+    /// </summary>
+    /// <param name="files">The paths of the member's certificates.</param>
     public static async Task<EtcdClientCredentials?> ReadAsync(
         HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken)
     {
@@ -73,7 +79,7 @@ internal static class HostCredentials
 
             """;
         RemoteOutput answer = await session.RunAsync(
-            "read a client's certificate", Function + string.Concat(pairs) + "exit 1\n", Timeout, cancellationToken, repeatable: true);
+            "read a client certificate", Function + string.Concat(pairs) + "exit 1\n", Timeout, cancellationToken, repeatable: true);
         string[] texts = answer.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return answer.ExitCode == 0 && texts is [var ca, var certificate, var key]
             ? EtcdClientCredentials.Of(Text(ca), Text(certificate), Convert.FromBase64String(key))

@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Keeps a member that runs, or has run, the member that it is. Another data directory, peer URL or initial cluster is no change of a
-/// file: etcd would start as a new, empty member, or as one that its cluster does not know. Nor is a name that may be another member's.
-/// Pure.
+/// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or initial
+/// cluster, etcd would start as a new, empty member, or as a member that the cluster does not know. A name that may belong to another
+/// member also counts as an identity change. Has no side effects.
 /// </summary>
 internal static class IdentityRule
 {
@@ -15,8 +15,8 @@ internal static class IdentityRule
     private const string Cluster = "initial-cluster";
     private static readonly string[] Places = ["data-dir", "wal-dir"];
 
-    /// <summary>What a new manifest would make of a member beside what it is; empty when it stays itself.</summary>
-    /// <returns>Each setting with its value now and then, in words.</returns>
+    /// <summary>Returns the identity settings that a new manifest would change; empty if the member keeps its identity.</summary>
+    /// <returns>One text per setting, with the old and the new value.</returns>
     public static IReadOnlyList<string> Changes(EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
     {
         if (host.Settings is not { } now || ObservedPod.Read(manifest) is not { } pod)
@@ -27,10 +27,10 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsListKnown: true } ? view.Find(member) : null;
 
-        // The way back: a member that does not serve may return to data that is its own by the IDs it was founded with.
+        // Allow a rollback: an unhealthy member may return to a data directory that has the member's own bootstrap IDs.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.Service != EtcdMemberService.Serving;
 
-        // With its data and at its peer URL a member stays itself under any name that no other has.
+        // A member that keeps its data and its peer URL may take any name that no other member has.
         bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
         string[] changed =
@@ -43,7 +43,7 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // The list has a member's new name once it has started with it.
+    // The member list shows a member's new name only after the member has started with that name.
     private static bool IsList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));

@@ -2,13 +2,15 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Hands the leadership over before etcd is told to end: it is seen to be done, and no write waits for an election.</summary>
+/// <summary>
+/// Transfers leadership before the leader is stopped, so that the transfer is confirmed and no write waits for an election.
+/// </summary>
 internal static class LeaderMove
 {
-    /// <summary>Asks the leader to hand over; where a target does not take it within 5 s, another one.</summary>
-    /// <param name="without">Members that must not lead, as they are next to be disturbed.</param>
-    /// <param name="to">The name of the one that is to lead; null: the most up to date first.</param>
-    /// <returns>The ID of the one that took it.</returns>
+    /// <summary>Transfers leadership. If a candidate does not take over within 5 s, the next candidate is tried.</summary>
+    /// <param name="without">The members that must not become leader, because they are about to be disrupted.</param>
+    /// <param name="to">The name of the new leader; null to try the most up-to-date member first.</param>
+    /// <returns>The ID of the new leader.</returns>
     /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
     public static async Task<string> RunAsync(
         IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> without, string? to, Action<string> verbose,
@@ -31,7 +33,7 @@ internal static class LeaderMove
         {
             try
             {
-                verbose($"{leader.Name} hands its leadership to {target.Name}");
+                verbose($"Transferring leadership from {leader.Name} to {target.Name}");
                 await health.MoveLeaderAsync(topology, speaker, target.Id!, cancellationToken);
                 return target.Id!;
             }
@@ -41,11 +43,11 @@ internal static class LeaderMove
             }
         }
 
-        string none = to is null ? "no other member can lead" : $"{to} is no member that serves and votes";
+        string none = to is null ? "no other member can become leader" : $"{to} is not a healthy voter";
         throw last ?? new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, leader.Name, none) { Subject = speaker };
     }
 
-    // A leader that the topology does not have is asked where it answered.
+    // A leader that is not in the topology is contacted at the endpoint where it responded.
     private static EtcdMember Answering(string name, EtcdEndpoint endpoint)
         => new(name, endpoint.Host) { ClientPort = endpoint.ClientUrl.Port };
 }

@@ -8,16 +8,16 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Restarts a member with the manifest that it has. The kubelet takes a file with the same bytes for the same pod: so the manifest goes out
-/// of its folder, etcd's end is waited for, and then it is put back, whatever happens meanwhile.
+/// Restarts a member with its current manifest. The kubelet does not restart a pod whose manifest is unchanged. The restart therefore moves
+/// the manifest out of the static pod folder, waits for etcd to exit, and moves the manifest back, even after a failure.
 /// </summary>
 internal static class MemberRestart
 {
     public static readonly TimeSpan EndTime = TimeSpan.FromSeconds(90);
 
-    /// <param name="isDefragmented">True: its database is defragmented while it is stopped.</param>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: it has no manifest; <c>EtcdToolMissing</c>; <c>EtcdStillRuns</c>: it
-    /// did not end.</exception>
+    /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>EtcdToolMissing</c>;
+    /// <c>EtcdStillRuns</c>: etcd did not exit.</exception>
     public static async Task<EtcdMemberRestart> RunAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
         bool isDefragmented = false)
@@ -30,7 +30,7 @@ internal static class MemberRestart
         }
 
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
-        var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "asked for");
+        var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         string stop = AsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, EndTime, isForGood: false);
         (string script, TimeSpan longer) = (stop + "back\n", TimeSpan.Zero);
@@ -55,8 +55,10 @@ internal static class MemberRestart
         };
     }
 
-    /// <summary>Finds what looks for data of etcd 2 on a host, as shell text; null: nothing does.</summary>
-    /// <param name="image">One whose etcdutl can look.</param>
+    /// <summary>
+    /// Returns the shell command that runs etcdutl on a host to check for etcd v2 data; null if the host cannot run etcdutl.
+    /// </summary>
+    /// <param name="image">An etcd image whose etcdutl supports the check.</param>
     public static async Task<string?> FindV2StoreToolAsync(
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
@@ -70,38 +72,38 @@ internal static class MemberRestart
         try
         {
             RemoteOutput found = await session.RunAsync(
-                "look for etcdutl", V2StoreCheck.Find(runner), EndTime, cancellationToken, repeatable: true);
+                "find etcdutl", V2StoreCheck.Find(runner), EndTime, cancellationToken, repeatable: true);
             return found.ExitCode == 0 ? runner : null;
         }
         catch (EtcdTimeoutException)
         {
-            // A program that hangs cannot look either.
+            // Treat an etcdutl that hangs as unavailable.
             return null;
         }
     }
 
-    /// <summary>Starts a member with another manifest, unless the data it stopped with has something of etcd 2.</summary>
+    /// <summary>Stops a member and starts it with a new manifest, unless its data directory contains etcd v2 data.</summary>
     /// <param name="manifest">The new manifest.</param>
-    /// <param name="tool">Of <see cref="FindV2StoreToolAsync"/>.</param>
-    /// <returns>Why the data could not be looked through; null when nothing was found.</returns>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and those of <see cref="EndAsync"/>.</exception>
+    /// <param name="tool">The command from <see cref="FindV2StoreToolAsync"/>.</param>
+    /// <returns>The reason why the data could not be checked; null if the check found no v2 data.</returns>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="EndAsync"/>.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // Cut off meanwhile, it is a member that Start-EtcdMember starts.
+        // The manifest is kept where Start-EtcdMember finds it, in case the script is interrupted.
         string stop = AsideScript.MakeRoom + AsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, EndTime, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
         string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
         RemoteOutput answer = await EndAsync(
-            session, topology, permit.Member, "look for data of etcd 2", stop + check, cancellationToken, V2StoreCheck.Time);
+            session, topology, permit.Member, "check for etcd v2 data", stop + check, cancellationToken, V2StoreCheck.Time);
         return answer.Answer.Value("untold");
     }
 
-    /// <summary>Runs a script of <see cref="AsideScript.Stop"/>.</summary>
-    /// <param name="longer">The time of what it does besides.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest is in its place again; <c>EtcdToolMissing</c>;
+    /// <summary>Runs a script built with <see cref="AsideScript.Stop"/>, and turns its exit code into an error.</summary>
+    /// <param name="longer">Extra time for the work that the script does in addition to stopping etcd.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back; <c>EtcdToolMissing</c>;
     /// <c>EtcdV2StoreInUse</c>.</exception>
     public static async Task<RemoteOutput> EndAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
@@ -122,7 +124,10 @@ internal static class MemberRestart
         if (answer.ExitCode == AsideScript.StillRuns)
         {
             (string host, string data) = (session.HostName, topology.DataDirectory);
-            throw new EtcdHostException(EtcdError.EtcdStillRuns, host, EndTime.TotalSeconds, data, "the kubelet runs") { Subject = member };
+            throw new EtcdHostException(EtcdError.EtcdStillRuns, host, EndTime.TotalSeconds, data, "the kubelet is running")
+            {
+                Subject = member,
+            };
         }
 
         return answer.ThrowIfFailed();

@@ -3,15 +3,16 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Tells each member of a cluster, and each that only its topology has: how it is, and the cmdlet that mends it.</summary>
+/// <summary>Reports the state of each member of the cluster or the topology, and the cmdlet that fixes the member.</summary>
 internal static class MemberStatuses
 {
-    // What etcd says before it ends over data that no start mends (raft: log.go, commitTo; etcdserver: cluster_util.go, corrupt.go).
+    // Messages that etcd logs before it exits because of data that a restart cannot fix (raft: log.go, commitTo; etcdserver:
+    // cluster_util.go, corrupt.go).
     private static readonly string[] DataIsLost =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
-    /// <param name="view">The cluster, with all hosts looked at that can be.</param>
-    /// <param name="hosts">Asked for etcd's last words where a member does not work.</param>
+    /// <param name="view">The cluster view, including the facts of all reachable hosts.</param>
+    /// <param name="hosts">The hosts, from which etcd's log is read for unhealthy members.</param>
     public static async Task<IReadOnlyList<EtcdMemberStatus>> OfAsync(
         ClusterView view, ClusterHosts hosts, string stagingPath, CancellationToken cancellationToken)
     {
@@ -36,10 +37,10 @@ internal static class MemberStatuses
         }));
     }
 
-    /// <summary>Judges one member. Pure.</summary>
-    /// <param name="member">The topology's; null: it has none.</param>
-    /// <param name="entry">The cluster's; null: it has none.</param>
-    /// <param name="log">What its etcd said last; empty when that is not known.</param>
+    /// <summary>Returns the status of one member. Has no side effects.</summary>
+    /// <param name="member">The topology member; null if the member is not in the topology.</param>
+    /// <param name="entry">The cluster member; null if the member is not in the cluster.</param>
+    /// <param name="log">The last message of the member's etcd log; empty if unknown.</param>
     public static EtcdMemberStatus Of(ClusterView view, EtcdMember? member, EtcdQuorumMember? entry, string log)
     {
         HostEtcd? host = member is null ? null : view.Hosts.GetValueOrDefault(member.Name);
@@ -84,7 +85,7 @@ internal static class MemberStatuses
         };
     }
 
-    // The IDs of the cluster that runs tell more than those its topology founds: members join later, too.
+    // Prefer the running cluster's IDs to the bootstrap IDs computed from the topology, because members can also join later.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster
@@ -92,7 +93,7 @@ internal static class MemberStatuses
             : clusterId is null ? host.Data.Owner
             : EtcdDataOwner.ThisCluster;
 
-    // The first that holds decides.
+    // The first matching condition determines the state.
     private static EtcdMemberState StateOf(
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology
@@ -107,23 +108,23 @@ internal static class MemberStatuses
             : entry.Service == EtcdMemberService.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
             : EtcdMemberState.Down;
 
-    // A member gets its name when it starts for the first time.
+    // The member list has no name for a member until its first start, so the ID is used as its name.
     private static bool HasNeverStarted(EtcdQuorumMember entry) => entry.Name == entry.Id;
 
     private static string ReasonOf(EtcdMemberState state, EtcdQuorumMember? entry, HostEtcd? host, string log)
     {
         if (state == EtcdMemberState.Down && host is { IsKubeletRunning: false, Own.Count: 0 })
         {
-            return "neither its etcd nor its kubelet runs";
+            return "neither etcd nor the kubelet is running";
         }
 
         string why = state switch
         {
-            EtcdMemberState.Removed => "the cluster does not have it any more, and its host has its data",
-            EtcdMemberState.NotAdded => "the cluster does not have it",
-            EtcdMemberState.NotInTopology when HasNeverStarted(entry!) => "it was added and has never started",
-            EtcdMemberState.NotInTopology => $"the cluster has it at {string.Join(", ", entry!.PeerUrls)}",
-            EtcdMemberState.DataLost when host!.Data.Owner == EtcdDataOwner.None => "its data is gone",
+            EtcdMemberState.Removed => "the member was removed from the cluster, but its data is still on the host",
+            EtcdMemberState.NotAdded => "the member is not in the cluster's member list",
+            EtcdMemberState.NotInTopology when HasNeverStarted(entry!) => "the member was added but has never started",
+            EtcdMemberState.NotInTopology => $"the cluster lists the member at {string.Join(", ", entry!.PeerUrls)}",
+            EtcdMemberState.DataLost when host!.Data.Owner == EtcdDataOwner.None => "the member's data is missing",
             EtcdMemberState.DataLost when log.Length == 0 => host!.Data.Text,
             _ => entry!.Reason,
         };
@@ -133,19 +134,19 @@ internal static class MemberStatuses
     private static string RemedyOf(EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host) => state switch
     {
         EtcdMemberState.Serving => "",
-        EtcdMemberState.Unknown => "Make its client port or its host reachable from here.",
-        EtcdMemberState.Stopped => $"Start-EtcdMember -Member {name} starts it.",
-        EtcdMemberState.Learning => $"Repair-EtcdMember -Member {name} gives it its vote once it has caught up.",
+        EtcdMemberState.Unknown => "Make the member's client port or its host reachable from this computer.",
+        EtcdMemberState.Stopped => $"Run Start-EtcdMember -Member {name} to start the member.",
+        EtcdMemberState.Learning => $"Run Repair-EtcdMember -Member {name} to promote the learner once it has caught up.",
         EtcdMemberState.NotStarted or EtcdMemberState.FailsToJoin
-            => $"Repair-EtcdMember -Member {name} lets it join; Remove-EtcdMember -Member {name} takes it back.",
+            => $"Run Repair-EtcdMember -Member {name} to finish adding the member, or Remove-EtcdMember -Member {name} to remove it.",
         EtcdMemberState.Removed
-            => $"Repair-EtcdMember -Member {name} lets it join again; Uninstall-EtcdMember -Member {name} clears its host.",
-        EtcdMemberState.NotAdded => $"Repair-EtcdMember -Member {name} lets it join.",
-        EtcdMemberState.DataLost => $"Repair-EtcdMember -Member {name} replaces its data with the others'.",
+            => $"Run Repair-EtcdMember -Member {name} to add the member again, or Uninstall-EtcdMember -Member {name} to clean its host.",
+        EtcdMemberState.NotAdded => $"Run Repair-EtcdMember -Member {name} to add the member to the cluster.",
+        EtcdMemberState.DataLost => $"Run Repair-EtcdMember -Member {name} to replace the member's data with a copy from the cluster.",
         EtcdMemberState.NotInTopology
-            => $"Remove-EtcdMember -MemberId {entry!.Id} removes it; Import-EtcdCluster makes a topology that has it.",
-        _ when host is { IsKubeletRunning: false } => "Start the kubelet: systemctl start kubelet, or Install-EtcdKubeletService.",
-        _ when host is { Manifest: null } => $"Install-EtcdCluster -Member {name} puts its manifest in its place.",
-        _ => $"Test-EtcdHost -Member {name} tells what is wrong on its host.",
+            => $"Run Remove-EtcdMember -MemberId {entry!.Id} to remove the member, or Import-EtcdCluster to get a topology that lists it.",
+        _ when host is { IsKubeletRunning: false } => "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.",
+        _ when host is { Manifest: null } => $"Run Install-EtcdCluster -Member {name} to install the missing manifest.",
+        _ => $"Run Test-EtcdHost -Member {name} to find the problem on the host.",
     };
 }

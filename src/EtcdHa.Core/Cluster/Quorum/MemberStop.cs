@@ -5,15 +5,17 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Stops a member while its host is worked on, and starts it again. Its manifest waits beside the kubelet's folder: that a member
-/// is stopped is known on its host, for whoever asks, and a reboot does not bring it back.</summary>
+/// <summary>
+/// Stops a member for host maintenance, and starts it again. The manifest is kept next to the static pod folder, so the host itself records
+/// that the member is stopped, and a reboot does not start the member.
+/// </summary>
 internal static class MemberStop
 {
     private static readonly TimeSpan MoveTime = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Stops it, once the quorum guard has let it go; one that is stopped stays so.</summary>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>, and those of
+    /// <summary>Stops a member after the quorum guard has allowed the stop. Does nothing if the member is already stopped.</summary>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>, and the errors of
     /// <see cref="NextStartRule"/>.</exception>
     public static async Task StopAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
@@ -29,7 +31,8 @@ internal static class MemberStop
             return;
         }
 
-        // Start-EtcdMember would refuse the member afterwards. Stopping is allowed in order to mount a missing file system.
+        // Do not stop a member that Start-EtcdMember would refuse to start. A missing mount is exempt, because the stop may be needed to
+        // fix it.
         if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
         {
             throw refusal;
@@ -39,7 +42,7 @@ internal static class MemberStop
     }
 
     /// <summary>Moves the manifest to where <see cref="StartAsync"/> finds it, and waits until etcd has exited.</summary>
-    /// <param name="mayBeCrashing">True waits 3 s longer, because the kubelet may start a crashing etcd once more.</param>
+    /// <param name="mayBeCrashing">Whether to wait 3 s longer, because the kubelet may start a crashing etcd once more.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
     public static async Task TakeManifestOutAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, bool mayBeCrashing,
@@ -51,9 +54,11 @@ internal static class MemberStop
         await MemberRestart.EndAsync(session, topology, member, "stop etcd", stop, cancellationToken);
     }
 
-    /// <summary>Puts its manifest back as it was, and waits until it serves: then it has what the others have. Where that was done
-    /// before, it only waits.</summary>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and those of
+    /// <summary>
+    /// Puts the member's manifest back unchanged, and waits until the member is healthy and has therefore caught up. If the manifest is
+    /// already in place, the method only waits.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and the errors of
     /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
     public static async Task StartAsync(
@@ -66,7 +71,7 @@ internal static class MemberStop
             manifest = manifest with { Effect = StepEffect.None };
         }
 
-        var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Created, "asked for");
+        var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Created, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         if (before.Stopped is not null)
         {
@@ -77,7 +82,9 @@ internal static class MemberStop
         await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
     }
 
-    /// <summary>Waits until members that were started together serve; not where too few run for that.</summary>
+    /// <summary>
+    /// Waits until members that were started together are healthy. Returns early if too few members are running for a quorum.
+    /// </summary>
     public static async Task<ClusterView> AwaitAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
     {

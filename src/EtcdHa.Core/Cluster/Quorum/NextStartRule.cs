@@ -5,33 +5,37 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Judges a member as it will be at its next start. Pure. Each function returns the refusal, or null when there is no danger.
-/// No switch overrides a refusal.</summary>
+/// <summary>
+/// Checks whether a member's next start is safe. Each check returns the error, or null if the start is safe, and has no side effects. No
+/// cmdlet switch overrides these errors.
+/// </summary>
 internal static class NextStartRule
 {
-    /// <summary>The form of <see cref="Refusal"/> and its parts.</summary>
+    /// <summary>The signature of <see cref="Refusal"/> and of the individual checks.</summary>
     public delegate EtcdHostException? Check(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host);
 
-    /// <summary>All dangers, for a member that starts with the manifest that its host has.</summary>
+    /// <summary>Runs all checks for a member that starts with the manifest that is on its host.</summary>
     public static EtcdHostException? Refusal(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => WithNewManifest(hostName, topology, member, host)
             ?? Mismatch(hostName, topology, member, OtherDirectory(topology, host))
             ?? ForceNewCluster(hostName, topology, member, host);
 
-    /// <summary>The dangers that remain when the manifest is replaced by the topology's, or the data is replaced.</summary>
+    /// <summary>Runs the checks that still apply when the manifest is regenerated from the topology, or the data is replaced.</summary>
     public static EtcdHostException? WithNewManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataUnavailable(hostName, topology, member, host);
 
-    /// <summary>The topology's data directory does not show the member's data, which may still be complete.</summary>
+    /// <summary>Refuses if the member's data, which may still be complete, is not accessible in the topology's data directory.</summary>
     public static EtcdHostException? DataUnavailable(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => DataElsewhere(hostName, topology, member, host) ?? NotMounted(hostName, topology, member, host);
 
-    /// <summary>The dangers of removing a member from its host.</summary>
+    /// <summary>Runs the checks for removing a member from its host.</summary>
     public static EtcdHostException? ForRemoval(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
-    /// <summary>The member's data is not in the topology's data directory. A manifest that points to an empty directory passes, because
-    /// replacing that manifest is the fix.</summary>
+    /// <summary>
+    /// Refuses if the member's data is not in the topology's data directory. A manifest that points to an empty directory passes, because
+    /// replacing that manifest is the fix.
+    /// </summary>
     public static EtcdHostException? DataElsewhere(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
         if (OtherDirectory(topology, host) is { } other)
@@ -40,33 +44,35 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // An unmounted file system explains the other database, and has its own refusal.
+        // If a file system is not mounted, that explains why etcd has a different database open. NotMounted reports that case.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;
     }
 
-    /// <summary>The file system of the data directory or of the write-ahead log is not mounted.</summary>
+    /// <summary>Refuses if the file system of the data directory or of the write-ahead log is not mounted.</summary>
     public static EtcdHostException? NotMounted(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => host.MissingMount?.Refusal(hostName, member);
 
-    /// <summary>The member would remove all other members at its next start.</summary>
+    /// <summary>Refuses if --force-new-cluster is set, because the member would remove all other members at its next start.</summary>
     public static EtcdHostException? ForceNewCluster(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
         string manifest = host.Stopped is null ? MemberSteps.ManifestPath : MemberSteps.StoppedManifestPath;
         return host.ForcesNewCluster ? new(EtcdError.ForceNewClusterSet, hostName, member.Name, manifest) { Subject = member } : null;
     }
 
-    /// <summary>The host's kubelet belongs to a Kubernetes cluster.</summary>
+    /// <summary>Refuses if the host's kubelet belongs to a Kubernetes cluster.</summary>
     public static EtcdHostException? KubernetesKubelet(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
 
-    /// <summary>The refusals for those of the members whose hosts the view has. The member's name stands for its host.</summary>
+    /// <summary>
+    /// Runs a check for each member whose host is in the view, and returns the errors. The errors use the member name as the host name.
+    /// </summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
             .OfType<EtcdHostException>();
 
-    /// <summary>Turns a decision into No when a member must not start again as its host is now.</summary>
+    /// <summary>Changes a decision to a refusal if a member cannot safely restart in its host's current state.</summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {
         IEnumerable<EtcdHostException> refusals = decision.Step switch
@@ -84,7 +90,7 @@ internal static class NextStartRule
         };
     }
 
-    // A directory that contains a variable is known only once etcd runs.
+    // A path that contains a variable is skipped, because its value is known only when etcd runs.
     private static string? OtherDirectory(EtcdTopology topology, HostEtcd host)
         => host.NextStart?["data-dir"] is { } next && next != topology.DataDirectory && !host.Volumes.Same.Contains(next)
             && !next.Contains('$', StringComparison.Ordinal) ? next : null;

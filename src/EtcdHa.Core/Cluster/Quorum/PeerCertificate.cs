@@ -4,11 +4,13 @@ using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>A member's certificate is looked at when peers connect: one that has ended does no harm until the member is restarted, and then
-/// nobody lets it in.</summary>
+/// <summary>
+/// Checks a member's peer certificate before a restart. Peers verify the certificate only when they connect, so an expired certificate does
+/// no harm until the member restarts. Then all peers reject the member.
+/// </summary>
 internal static class PeerCertificate
 {
-    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>; nothing was touched.</exception>
+    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>; nothing was changed.</exception>
     public static async Task RequireValidAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, DateTimeOffset now, CancellationToken cancellationToken)
     {

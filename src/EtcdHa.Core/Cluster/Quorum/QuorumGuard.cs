@@ -10,8 +10,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// The one door to a running etcd: whatever ends or restarts one passes here first, on a view made just before, and is proven here
-/// afterwards. One disturbance at a time, under the locks of the cluster's hosts.
+/// Protects the quorum. Every action that stops or restarts etcd is first checked here against a fresh view of the cluster, and the
+/// member's recovery is verified here afterwards. Only one disruption runs at a time, under the locks of the cluster's hosts.
 /// </summary>
 internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
@@ -27,7 +27,7 @@ internal sealed class QuorumGuard(
     private readonly HealthReasons _reasons = new(hosts);
     private ClusterView? _lost;
 
-    /// <summary>For callers that wait for a member after <see cref="WaitForRecoveryAsync"/>.</summary>
+    /// <summary>The crash back-off handler, for callers that keep waiting for a member after <see cref="WaitForRecoveryAsync"/>.</summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
@@ -38,7 +38,7 @@ internal sealed class QuorumGuard(
 
     /// <summary>Refuses when a check of <see cref="NextStartRule"/> fails for one of the members. Skips hosts that cannot be
     /// reached.</summary>
-    /// <exception cref="EtcdHostException">The refusal; nothing was changed.</exception>
+    /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
     {
         EtcdHostException?[] refusals = await Task.WhenAll(members.Select(async member =>
@@ -55,15 +55,17 @@ internal sealed class QuorumGuard(
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
-    /// <summary>The same for members that are disrupted one at a time.</summary>
+    /// <summary>Refuses a rolling action, one member at a time, if no waiting could make it safe for one of the members.</summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
-    /// <summary>Takes the locks of all hosts that can be reached. Two runs that each hold a majority have one in common: so a host that
-    /// cannot be reached keeps nobody from working, and no two work at the same time.</summary>
-    /// <param name="members">Those to be worked on.</param>
-    /// <exception cref="EtcdLockException">Another run works on one of the hosts; nothing was touched.</exception>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: too few hosts can be reached.</exception>
+    /// <summary>
+    /// Locks all reachable hosts, and requires a majority. Any two majorities share a host, so two runs cannot work at the same time, and
+    /// an unreachable host does not block a run.
+    /// </summary>
+    /// <param name="members">The members that will be changed.</param>
+    /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: too few hosts are reachable.</exception>
     public async Task LockAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         int all = topology.Members.Count;
@@ -71,7 +73,7 @@ internal sealed class QuorumGuard(
         if (locked <= all / 2 && !settings.MayLoseQuorum)
         {
             string names = string.Join(", ", members.Select(m => m.Name));
-            string why = $"only {locked} of {all} hosts can be reached by SSH, so that another run at work cannot be excluded";
+            string why = $"only {locked} of {all} hosts are reachable over SSH, so another run could be changing the cluster";
             throw new EtcdClusterException(
                 EtcdError.QuorumNotKept, names, why, "Make a majority of the hosts reachable.")
             { Subject = topology };
@@ -79,16 +81,17 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Does something that disturbs each of some members, one after the other: those that do not serve, then followers, then the leader.
-    /// After one that fails no other is touched. Where the quorum is lost already they are done together: nothing can be taken away any
-    /// more, and what is done may bring it back. Those that serve again before it is their turn wait for it after all.
+    /// Disrupts members one at a time: first unhealthy members, then followers, then the leader. The first failure skips the remaining
+    /// members. If the quorum is already lost, all members are changed in parallel, because the change cannot reduce availability and may
+    /// restore the quorum. Members that become healthy again in the meantime are deferred and changed one at a time.
     /// </summary>
-    /// <param name="disrupt">Disturbs one; a <see cref="QuorumGuardHook"/> leads it through <see cref="BeginDisruptionAsync"/>.</param>
-    /// <param name="skipped">Told of a member that was not touched, and which one failed before it.</param>
-    /// <param name="areCutOff">True: it is known why members let nobody in, and that they will not: who cannot be asked does not
-    /// serve.</param>
-    /// <param name="step">What is done to each.</param>
-    /// <exception cref="EtcdLockException">Another run works on one of the hosts; nothing was touched.</exception>
+    /// <param name="disrupt">Disrupts one member. A <see cref="QuorumGuardHook"/> passes its changes to
+    /// <see cref="BeginDisruptionAsync"/>.</param>
+    /// <param name="skipped">Called with each skipped member and the member whose failure caused the skip.</param>
+    /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
+    /// unhealthy.</param>
+    /// <param name="step">The kind of disruption.</param>
+    /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
         Action<EtcdMember, EtcdMember> skipped, CancellationToken cancellationToken, bool areCutOff = false,
@@ -100,8 +103,8 @@ internal sealed class QuorumGuard(
         if (IsLost(view) || (areCutOff && view.Quorum.Serving == 0))
         {
             _lost = view;
-            log.Warning("The cluster has lost its quorum: the members are worked on together, without waiting for a health that this may "
-                + "bring back.");
+            log.Warning("The cluster has lost its quorum. The members are changed in parallel, without waiting for the cluster to be "
+                + "healthy, because this change may restore the quorum.");
             var deferred = new ConcurrentQueue<EtcdMember>();
             await Task.WhenAll(members.Select(m => HostWork.TryAsync(m, FailedOrDeferred, disrupt, cancellationToken)));
             _lost = null;
@@ -125,7 +128,7 @@ internal sealed class QuorumGuard(
         {
             EtcdMember next = left.MinBy(m => view.Find(m) switch
             {
-                // It takes nothing away, and may serve afterwards.
+                // An unhealthy member goes first: disrupting it costs no availability, and may fix it.
                 not { Service: EtcdMemberService.Serving } => 0,
                 { IsLeader: true } => 2,
                 _ => 1,
@@ -140,7 +143,7 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Asked before anything of the member is touched, and again before each change that ends its etcd.
+        // The quorum is checked before the member is changed at all, and again before each change that stops its etcd.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -148,20 +151,22 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Waits until members may end, all of them together, and does not come back for them.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: they may not; nothing was touched.</exception>
+    /// <summary>Waits until it is safe to stop all the given members at once. The guard does not wait for them to start again.</summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: stopping the members is not safe; nothing was changed.</exception>
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         await LockAsync(members, cancellationToken);
         await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Stop, members), cancellationToken);
     }
 
-    /// <summary>Defragments a member's database, during which it answers nobody, and waits until it serves again, whatever came of
-    /// it.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: another member is not well; nothing was touched.
+    /// <summary>
+    /// Defragments a member's database, and waits until the member is healthy again, even if defragmentation failed. The member serves no
+    /// requests during defragmentation.
+    /// </summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: another member is unhealthy; nothing was changed.
     /// <c>EtcdNotDefragmented</c>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
-    /// <returns>How long it took.</returns>
+    /// <returns>The duration of the defragmentation.</returns>
     public async Task<TimeSpan> DefragmentAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         var step = new Disruption(EtcdQuorumStep.Defragment, member) { NeedsKubelet = false };
@@ -188,11 +193,13 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Changes who the members are, and sees it done. After an answer that was lost, or a refusal that may pass, the list is
-    /// looked at before anything is sent again. The hosts' locks are held.</summary>
-    /// <param name="step">What it means for the quorum.</param>
-    /// <param name="refusal">Asked just before it is sent: why it must not be any more; null: it may.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>: etcd refuses it.</exception>
+    /// <summary>
+    /// Applies a membership change and verifies it in the member list. After a lost response or a temporary refusal, the list is checked
+    /// before the change is sent again. The caller must hold the hosts' locks.
+    /// </summary>
+    /// <param name="step">The effect of the change on the quorum.</param>
+    /// <param name="refusal">Called just before the change is sent. Returns an error to abort the change, or null to continue.</param>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>; <c>EtcdMembersNotChanged</c>: etcd refused the change.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
@@ -239,7 +246,7 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // The stopped member still counts for the quorum. So there is no second stability period, and the attempts end early.
+        // The stopped member still counts toward the quorum, so skip the second stability period and use a short timeout.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -255,19 +262,19 @@ internal sealed class QuorumGuard(
             }
             catch (EtcdHaException e)
             {
-                log.Warning($"{member} is not healthy again: {e.Message} Run Get-EtcdMember to see its state.");
+                log.Warning($"{member} did not become healthy again: {e.Message} Run Get-EtcdMember to see its state.");
             }
 
             throw;
         }
     }
 
-    /// <summary>Waits until a member may be disturbed. A leader has handed its leadership to another member then.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: it may not; nothing was touched.</exception>
-    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: it would not be let in again; nothing was
-    /// touched.</exception>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityInUse</c>, and those of <see cref="RestartRule"/> and
-    /// <see cref="NextStartRule"/>; nothing was touched.</exception>
+    /// <summary>Waits until it is safe to disrupt a member. If the member is the leader, leadership is transferred first.</summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: the disruption is not safe; nothing was changed.</exception>
+    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: the peers would reject the restarted member; nothing was
+    /// changed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostAuthorityInUse</c>, and the errors of <see cref="RestartRule"/> and
+    /// <see cref="NextStartRule"/>; nothing was changed.</exception>
     public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit asked, CancellationToken cancellationToken)
     {
         EtcdMember member = asked.Member;
@@ -292,7 +299,7 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumIsLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Who serves clients of this CA runs with it: then its file is what is wrong, and is put right.
+        // A member that accepts this CA's clients already runs with this CA. Only its CA file is wrong, so replacing the file is safe.
         if (asked.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await ServesAsync(member, view, cancellationToken))
         {
@@ -307,10 +314,13 @@ internal sealed class QuorumGuard(
         return refusal is null ? asked with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
     }
 
-    /// <summary>Looks, on the way to etcd 3.6, whether that will start with the member's data. For that the member is stopped, and started
-    /// with its new manifest.</summary>
-    /// <param name="permit">The change of its manifest, which was allowed.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: it will not; the member serves with its old manifest.</exception>
+    /// <summary>
+    /// Checks, during an upgrade to etcd 3.6, whether 3.6 can start with the member's data. The check stops the member and then starts it
+    /// with its new manifest.
+    /// </summary>
+    /// <param name="permit">The permit for the manifest change.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 data, and runs with its old manifest
+    /// again.</exception>
     public async Task CheckV2StoreAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
         if (!settings.ChecksV2Store || permit is not { RestartsEtcd: true, Before.Manifest: { } old, Change.Step: FileStep step })
@@ -320,7 +330,7 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // The newest etcd 3.5 of the two has the etcdutl that looks.
+        // Use etcdutl from the new image if that is etcd 3.5, and otherwise from the old image.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -343,15 +353,15 @@ internal sealed class QuorumGuard(
             string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
             if (_lost is null)
             {
-                // That may have taken a minute or more.
+                // Check the quorum again, because finding etcdutl may have taken a minute or more.
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? untold = tool is null ? $"nothing on its host runs an etcdutl of {image} that can look"
+            string? untold = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
             if (untold is not null)
             {
-                log.Warning($"{member}: whether etcd 3.6 will start with its data could not be told: {untold}. Where clients of etcd 2 "
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {untold}. If etcd v2 clients "
                     + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
@@ -363,21 +373,21 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a member that was disturbed is back: where its manifest changed another process, and in any case every member that
-    /// served before. One that does not come back gets its old manifest again, where that takes nothing away.
+    /// Waits until a disrupted member has recovered: a new etcd process runs if the manifest changed, and every member that was healthy
+    /// before is healthy again. If the member does not recover, its old manifest is restored, provided that this is safe for the quorum.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>, <c>EtcdOldManifestBack</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListChanged</c>.</exception>
     public async Task WaitForRecoveryAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        log.Verbose($"{permit.Member}: waiting until etcd is back");
+        log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // What was seen before the disturbance does not tell that the cluster is steady after it.
+        // Observations from before the disruption must not count toward the stability period after it.
         _observer.Forget();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Without a quorum there may be no wait in which the back-off would be noticed.
+            // Clear the back-off now: without a quorum, the waits below that would notice it may be skipped.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -411,8 +421,10 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Waits until the etcd of a member that was restarted runs. Without a quorum a member cannot be healthy, so its process must
-    /// then stay up for the stability period: an etcd in a crash loop also runs for a moment.</summary>
+    /// <summary>
+    /// Waits until a restarted member's etcd process is running. Without a quorum a member cannot be healthy, so its process must then stay
+    /// up for the stability period: an etcd in a crash loop also runs for a moment.
+    /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
@@ -431,7 +443,7 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw NotBack(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "it does not keep running");
+                throw NotBack(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "the etcd process does not stay running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -460,7 +472,7 @@ internal sealed class QuorumGuard(
                 if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
-                        EtcdError.EtcdLeaderNotMoved, leader.Name, "it leads again each time")
+                        EtcdError.EtcdLeaderNotMoved, leader.Name, "the member became leader again after every transfer")
                     { Subject = leader };
                 }
 
@@ -474,13 +486,13 @@ internal sealed class QuorumGuard(
                     throw NotKept(disruption, decision);
                 }
 
-                log.Warning($"{disruption.Names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
+                log.Warning($"{disruption.Names}: {decision.Text}. Continuing because -AllowQuorumLoss was specified.");
                 return (view, decision.Reason);
             }
             else if (!isReported && poll.Elapsed >= SilentTime)
             {
                 isReported = true;
-                log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, as {decision.Text}.");
+                log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, because {decision.Text}.");
             }
 
             await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
@@ -531,7 +543,7 @@ internal sealed class QuorumGuard(
             reason = " " + e.Message;
         }
 
-        log.Warning($"{member} is removed while it runs, so requests that it is processing may fail.{reason}");
+        log.Warning($"{member} is being removed while it is running, so requests that it is processing may fail.{reason}");
         return false;
     }
 
@@ -544,14 +556,14 @@ internal sealed class QuorumGuard(
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.SteadyFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
-    // A loss of the quorum counts only when it lasts: an election takes a second or two. IsLost bounds this wait.
+    // A quorum loss counts only if it persists, because an election takes a second or two. IsLost bounds this wait.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => StartPoll(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
             view => view.Quorum.HasQuorum != false || IsLost(view),
             cancellationToken);
 
-    // One observation may miss a busy member.
+    // Observe repeatedly, because a busy member may miss a single health check.
     private async Task<bool> ServesAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
         Poll poll = StartPoll(settings.StabilityPeriod);
@@ -565,8 +577,8 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.Works(found);
     }
 
-    // Members are worked on together while the quorum is lost; when that is over, one that may serve is needed. All ask this at the same
-    // time, each with a look of its own.
+    // Members are changed in parallel while the quorum is lost. Once the quorum returns, any member that may be healthy is needed for it.
+    // All members call this concurrently, so each call uses its own observer.
     private async Task<bool> ServesAgainAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -583,7 +595,8 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
-                string why = now.Own.Count > 0 ? "the kubelet did not restart it" : said.Length > 0 ? said : "the kubelet did not start it";
+                string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
+                    : said.Length > 0 ? said : "the kubelet did not start etcd";
                 throw NotBack(member, settings.RestartTimeout, why);
             }
 
@@ -598,8 +611,8 @@ internal sealed class QuorumGuard(
     private static EtcdTimeoutException NotBack(EtcdMember member, TimeSpan limit, string why)
         => new(EtcdError.EtcdNotBack, member.Name, limit.TotalSeconds, why) { Subject = member };
 
-    // What was done is tried for as long as a cluster must be steady: a manifest that does not do may show it only once etcd is written to,
-    // and a kubelet ends what it does not find in its folder some seconds after its start.
+    // The cluster must stay healthy for the whole stability period. A bad manifest may fail only at the first write, and a restarted
+    // kubelet stops pods that have no manifest a few seconds after its start.
     private async Task<ClusterView> AwaitServiceAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
@@ -619,7 +632,7 @@ internal sealed class QuorumGuard(
             string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {
-                string why = $"it raised the alarm {raised}, which stays until it is disarmed (Clear-EtcdAlarm)";
+                string why = $"etcd raised the alarm {raised}, which stays active until you run Clear-EtcdAlarm";
                 throw NotBack(member, poll.Elapsed, why);
             }
 
@@ -631,7 +644,7 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
-                string why = missing.Length == 0 ? "who leads changes all the time"
+                string why = missing.Length == 0 ? "the leader keeps changing"
                     : await _reasons.OfAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
                 throw NotBack(member, settings.HealthTimeout, why);
             }
@@ -645,7 +658,7 @@ internal sealed class QuorumGuard(
         }
     }
 
-    // A member that left the list is not among those that fail to serve, so the health alone would not show the loss.
+    // A member that has left the member list is not reported as unhealthy, so the health check alone would miss the loss.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
         if (before.IsListKnown && now.IsListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
@@ -656,8 +669,8 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Another member may be what is not well: then the one that was changed may hold the quorum. And an etcd does not start in a cluster
-    // that works as a newer minor.
+    // A rollback is unsafe if another member is the unhealthy one, because the quorum may then depend on the changed member. It is also
+    // impossible if the cluster version is a newer minor version than the old manifest's.
     private async Task<bool> MayPutBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
@@ -668,14 +681,14 @@ internal sealed class QuorumGuard(
 
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
 
-        // The leader may be changing at this moment.
+        // Retry for a while, because a leader election may be in progress.
         Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The kubelet has not restarted it yet: the old manifest ends nothing.
+                // The kubelet has not restarted etcd yet, so restoring the old manifest disrupts nothing.
                 return true;
             }
 
@@ -698,7 +711,7 @@ internal sealed class QuorumGuard(
 
     private async Task<bool> PutBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
     {
-        log.Warning($"{permit.Member}: etcd did not come back; its old manifest is put in its place again.");
+        log.Warning($"{permit.Member}: etcd did not become healthy. Rolling back to the old manifest.");
         HostEtcd failed = await ObserveHostAsync(permit.Member, cancellationToken);
         HostSession session = await hosts.OpenAsync(permit.Member, cancellationToken);
         HostState state = await session.ObserveAsync([manifest], cancellationToken);

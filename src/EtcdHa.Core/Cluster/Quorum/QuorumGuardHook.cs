@@ -3,12 +3,19 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>A change was to disturb a running etcd while members are worked on together; it is done later, one by one.</summary>
+/// <summary>
+/// Signals that a change would disrupt a running etcd while members are being changed in parallel. The change is retried later, one member
+/// at a time.
+/// </summary>
 internal sealed class DisruptionDeferredException : Exception;
 
-/// <summary>Lets a change pass to the host at once, or through the quorum guard, and reports it when etcd was seen to be back.</summary>
-/// <param name="quorumGuard">Null while other members are worked on, too: then it throws <see cref="DisruptionDeferredException"/>.</param>
-/// <param name="inner">Told when the quorum guard has let a change pass, and when it is proven; null: nobody.</param>
+/// <summary>
+/// Sends changes that disrupt etcd through the quorum guard, and reports them as done only after etcd has recovered. Other changes are
+/// applied immediately.
+/// </summary>
+/// <param name="quorumGuard">Null while members are being changed in parallel. A disruptive change then throws
+/// <see cref="DisruptionDeferredException"/>.</param>
+/// <param name="inner">An optional hook that is called after the quorum guard allows a change, and again after the recovery.</param>
 internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession session, MemberTarget target, IChangeHook? inner = null)
     : IChangeHook
 {
@@ -16,17 +23,17 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     private DisruptionPermit? _passage;
     private HostEtcd? _seen;
 
-    /// <summary>True if a manifest was placed for a member that did not run and has data.</summary>
+    /// <summary>Whether a manifest was installed for a member that was not running and already has data.</summary>
     public bool HasStartedOnData { get; private set; }
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // A host that may have an etcd is asked just before the change.
+    // If this first result shows that the host may have an etcd, the host is queried again just before the change.
     public void Saw(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        // A kubelet that starts also starts the manifest that it finds.
+        // Starting the kubelet also starts the etcd manifest that is already on the host.
         if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {
@@ -74,7 +81,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // The kubelet restarts a pod for other bytes of its manifest, not for another owner or mode; and only another CA is another authority.
+    // The kubelet restarts a pod when the manifest's content changes, not its owner or mode. A CA file is disruptive only if it replaces a
+    // different CA.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

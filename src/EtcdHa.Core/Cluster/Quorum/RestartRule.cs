@@ -4,10 +4,12 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Whether a member that runs, or has run, would come back with a new manifest as the member that it is. Pure.</summary>
+/// <summary>
+/// Checks whether an existing member can restart with a new manifest and keep its identity and data. Has no side effects.
+/// </summary>
 internal static class RestartRule
 {
-    /// <returns>Why it would not; null when it would.</returns>
+    /// <returns>The error that forbids the restart; null if the restart is safe.</returns>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
         => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
                 ? new(EtcdError.MemberIdentityChanges, hostName, member.Name, string.Join(", ", changes)) { Subject = member }
@@ -15,7 +17,7 @@ internal static class RestartRule
                 ? OfVersion(hostName, member, desired, view)
             : null;
 
-    /// <summary>The etcd that a manifest starts; null when it names no version.</summary>
+    /// <summary>Returns the etcd version of a manifest's image; null if the image has no version.</summary>
     public static Version? VersionOf(string manifest)
         => ManifestDifference.ImageOf(manifest) is { } image ? EtcdImage.VersionIn(image) : null;
 
@@ -28,8 +30,8 @@ internal static class RestartRule
             return null;
         }
 
-        // What the data is: the version of all members, or that of a downgrade which was enabled. While a member's version is unknown, etcd
-        // stays with the older one.
+        // The data version is the version of all members, or the target of an enabled downgrade. While a member's version is unknown, etcd
+        // keeps the older cluster version.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

@@ -34,7 +34,7 @@ internal static class BootstrapRule
     /// log, so such a member must be removed and added again with a new ID.</summary>
     public static EtcdHaException? OfMember(ClusterFacts facts, ChangeRequest request)
     {
-        // A member publishes its client URLs when it first starts. One that has none is still part of the first build.
+        // A member publishes its client URLs at its first start. A member without client URLs is still being bootstrapped.
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsAimedAt(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
@@ -43,11 +43,11 @@ internal static class BootstrapRule
             : null;
     }
 
-    // The data is not lost if its file system is only not mounted, so the advice to restore or repair would be wrong.
+    // If the file system is merely not mounted, the data is not lost, and the advice to restore or repair would be wrong.
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // A manifest of the first build lists the members of that time. Their quorum is smaller if the cluster has grown since.
+    // A manifest from the bootstrap lists only the original members. If the cluster has grown since, their quorum is smaller than today's.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

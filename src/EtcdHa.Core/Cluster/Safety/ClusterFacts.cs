@@ -17,24 +17,26 @@ internal enum HostRole
     /// <summary>The host has no readable data.</summary>
     Empty,
 
-    /// <summary>The host's data has another cluster ID, but nobody else uses the host. For example, it missed a restore.</summary>
+    /// <summary>
+    /// The host's data has a different cluster ID, but no other cluster uses the host. For example, the host missed a restore.
+    /// </summary>
     Leftover,
 
     /// <summary>The host belongs to another cluster.</summary>
     Foreign,
 
-    /// <summary>The host's etcd keeps its data in another place than the topology says, so the data was not inspected.</summary>
+    /// <summary>The host's etcd keeps its data outside the topology's data directory, so the data was not inspected.</summary>
     Unknown,
 }
 
-/// <summary>What the staging folder holds.</summary>
-/// <param name="Path">The folder, absolute.</param>
+/// <summary>The contents of the staging folder.</summary>
+/// <param name="Path">The absolute path of the folder.</param>
 internal sealed record StagedFacts(string Path)
 {
     /// <summary>The topology that was last applied from this folder. Without it there is no record of a generated token.</summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>True if the folder has the files of an unfinished CA rotation.</summary>
+    /// <summary>Whether the folder has the files of an unfinished CA rotation.</summary>
     public bool IsRotatingCa { get; init; }
 
     public PlacedCertificate? Ca { get; init; }
@@ -53,28 +55,34 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>The ID of the cluster that has a quorum on these hosts; null if none has.</summary>
     public string? RunningClusterId { get; init; }
 
-    /// <summary>That cluster's member list; null without a quorum.</summary>
+    /// <summary>The running cluster's member list; null without a quorum.</summary>
     public IReadOnlyList<EtcdClusterMember>? MemberList { get; init; }
 
-    /// <summary>True if a member's database shows that the cluster once had a quorum.</summary>
+    /// <summary>Whether a member's database shows that the cluster once had a quorum.</summary>
     public bool HasCommittedData { get; init; }
 
-    /// <summary>Members that the topology does not list, as <c>name at URL</c>, that were found running or with the cluster's data. They
-    /// are searched for only without a member list.</summary>
+    /// <summary>
+    /// The members, as <c>name at URL</c>, that are not in the topology but are running or have the cluster's data. They are searched for
+    /// only if the member list is unavailable.
+    /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
     public int Quorum => (Topology.Members.Count / 2) + 1;
 
-    /// <summary>The ID of the topology's cluster: the recorded one, or else the one that most hosts of this build have data of. Null if
-    /// the cluster has not been started yet.</summary>
+    /// <summary>
+    /// The ID of the topology's cluster: the recorded ID, or else the most common ID in the data of hosts that were installed from this
+    /// topology. Null if the cluster has not been started yet.
+    /// </summary>
     public string? ClusterId => Topology.ClusterId
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
 
-    /// <summary>False only while the first build has not had a quorum yet.</summary>
+    /// <summary>Whether the cluster has ever had a quorum.</summary>
     public bool IsBootstrapped
         => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
 
-    /// <summary>False if the topology's token was generated and the staging folder that kept it is not here.</summary>
+    /// <summary>
+    /// Whether the initial cluster token is known. False if the token was generated and the staging folder that recorded it is missing.
+    /// </summary>
     public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
 
     public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
@@ -89,7 +97,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>The command that updates the topology and the staging folder from the hosts.</summary>
     public string Refresh => RefreshCommand.For(Topology, Staged.Path);
 
-    /// <summary>The entry of the member list at a member's peer URL; null if there is none.</summary>
+    /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)
         => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)));
 
@@ -114,7 +122,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
             : HostRole.Empty;
     }
 
-    /// <summary>Whether the host trusts a CA of the staging folder; null if either has none.</summary>
+    /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
     // Another cluster cannot have peers at the addresses of this cluster's members.

@@ -1,6 +1,8 @@
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>What a command is about to do to a cluster's hosts. The safety rules allow or refuse a command by this alone.</summary>
+/// <summary>
+/// The kind of change that a command is about to make to a cluster's hosts. The safety rules know a command only by this value.
+/// </summary>
 internal enum ClusterOperation
 {
     /// <summary>Changes nothing that etcd uses: pulls an image, breaks a lock, removes the backup timer.</summary>
@@ -12,7 +14,7 @@ internal enum ClusterOperation
     /// <summary>Copies certificates and kubeadm configurations from the staging folder.</summary>
     CopyFiles,
 
-    /// <summary>As <see cref="CopyFiles"/>, and the operator has asked to replace the hosts' CA.</summary>
+    /// <summary>Copies files like <see cref="CopyFiles"/>, and also replaces the hosts' CA at the operator's request.</summary>
     ReplaceFiles,
 
     ConfigureKubelet,
@@ -36,20 +38,20 @@ internal enum ClusterOperation
     RemoveMember,
     RepairMember,
 
-    /// <summary>Gives a member another name or address.</summary>
+    /// <summary>Changes a member's name or address.</summary>
     ChangeMember,
 
     Restore,
 }
 
 /// <summary>A command's request to change a cluster.</summary>
-/// <param name="Targets">The members that the command is aimed at.</param>
+/// <param name="Targets">The members that the command targets.</param>
 internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
-    /// <summary>True if the operator accepts that removing or replacing the member makes an unfinished upgrade final.</summary>
+    /// <summary>Whether the operator accepts that removing or replacing the member makes an unfinished upgrade irreversible.</summary>
     public bool MayFinishUpgrade { get; init; }
 
-    /// <summary>True if the operator gives up an unfinished CA rotation whose staging folder is lost, and starts another.</summary>
+    /// <summary>Whether the operator abandons an unfinished CA rotation whose staging folder is lost, and starts a new rotation.</summary>
     public bool MayAbandonRotation { get; init; }
 
     public bool IsAimedAt(EtcdMember member) => Targets.Any(target => target.Name == member.Name);

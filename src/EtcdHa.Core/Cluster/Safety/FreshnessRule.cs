@@ -7,7 +7,7 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>A stale topology or staging folder never replaces something newer on the hosts.</summary>
+/// <summary>Prevents a stale topology or staging folder from overwriting newer state on the hosts.</summary>
 internal static class FreshnessRule
 {
     /// <summary>Refuses every command if the cluster was restored, which gives it a new ID, and the topology has the old one.</summary>
@@ -22,7 +22,7 @@ internal static class FreshnessRule
             .Where(h => h is { IsInstalled: true, ClusterId: { } id } && id != facts.ClusterId && facts.TrustsStagedCa(h) == true)
             .GroupBy(h => h.ClusterId).MaxBy(group => group.Count());
         return newer is not null && (newer.Count() >= facts.Quorum || !facts.Members.Any())
-            ? Stale(facts, $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "another one"}")
+            ? Stale(facts, $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "a different ID"}")
             : null;
     }
 
@@ -46,7 +46,7 @@ internal static class FreshnessRule
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
     }
 
-    /// <summary>Every difference between etcd's member list and the topology; empty if the list is not known.</summary>
+    /// <summary>Returns every difference between etcd's member list and the topology; empty if the list is unknown.</summary>
     public static IEnumerable<string> MemberDifferences(ClusterFacts facts) =>
     [
         .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m) ?? Removed(facts, m)).OfType<string>(),
@@ -62,11 +62,12 @@ internal static class FreshnessRule
         bool?[] trust = [.. facts.Members.Select(facts.TrustsStagedCa)];
         return operation is not (Auxiliary or ReplaceFiles or ConfigureKubelet or UninstallCluster)
             && trust.Contains(false) && !trust.Contains(true)
-            ? ["the hosts trust another CA than the one in the staging folder"]
+            ? ["the hosts trust a different CA than the one in the staging folder"]
             : [];
     }
 
-    // All hosts count, not only the targets: a repaired member would get an old key, although its own host has no newer one to show.
+    // Check all hosts, not only the targets. A repaired member would otherwise get an old key, because its own host has no newer
+    // certificate to compare with.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -89,8 +90,8 @@ internal static class FreshnessRule
                 || CertificateChecks.Surplus(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // A decision that differs from the staged topology is an edit that the operator wants applied. One that equals it was applied
-    // before, so a host that shows something else has been changed since.
+    // A setting that differs from the staged topology is an edit that the operator wants to apply. A setting that equals the staged
+    // topology was already applied, so a host with a different value has been changed since.
     private static IEnumerable<string> Decisions(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -112,7 +113,7 @@ internal static class FreshnessRule
         if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
             && timers.Length > 0 && !timers.Contains(schedule))
         {
-            yield return "the hosts have another backup schedule (Register-EtcdBackupSchedule applies the topology's)";
+            yield return "the hosts have a different backup schedule (Register-EtcdBackupSchedule applies the topology's schedule)";
         }
     }
 
@@ -141,7 +142,7 @@ internal static class FreshnessRule
             : null;
 
     private static string? Removed(ClusterFacts facts, EtcdMember member)
-        => facts.MemberList is not null && facts.EntryAt(member) is null ? $"{member} is not a member of the cluster any more" : null;
+        => facts.MemberList is not null && facts.EntryAt(member) is null ? $"{member} is no longer a member of the cluster" : null;
 
     private static EtcdClusterException? OfVersion(ClusterFacts facts, ClusterOperation operation)
     {

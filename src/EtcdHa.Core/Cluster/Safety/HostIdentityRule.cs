@@ -2,15 +2,14 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>A command changes a host only if the cluster ID and member ID in the host's data are those of the member that the command is
-/// aimed at.</summary>
+/// <summary>Allows a command to change a host only if the cluster ID and member ID in the host's data match the targeted member.</summary>
 internal static class HostIdentityRule
 {
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => facts.Hosts.Where(h => request.IsAimedAt(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
             .FirstOrDefault(refusal => refusal is not null);
 
-    /// <summary>The error for a host that belongs to another cluster; null for any other host.</summary>
+    /// <summary>Returns the error for a host that belongs to another cluster; null for any other host.</summary>
     public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
         ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host), facts.Refresh)
         {
@@ -21,7 +20,7 @@ internal static class HostIdentityRule
     private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, InspectedHost host)
         => facts.RoleOf(host) switch
         {
-            // These two are the way out. They change the member list, and are not allowed to connect to the foreign host.
+            // Removing or repairing the member fixes this state. Both change the member list, and may not connect to the foreign host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
                 && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>What the safety rules need to know about the host at a member's address.</summary>
 /// <param name="Certificates">The CA file and the leaf certificates, by kubeadm's base name.</param>
-/// <param name="Operations">The finishing command of each operation that the host has a record of.</param>
+/// <param name="Operations">For each unfinished operation that the host has a record of, the command that finishes it.</param>
 internal sealed partial record InspectedHost(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreMark? Restore,
     IReadOnlyDictionary<OperationKind, string> Operations)
@@ -21,13 +21,15 @@ internal sealed partial record InspectedHost(
     /// <summary>The text of the host's kubeadmcfg.yaml; null if it has none.</summary>
     public string? KubeadmConfig { get; init; }
 
-    /// <summary>The members that the host knows of. Commands keep them current in kubeadmcfg.yaml; a manifest keeps those of its first
-    /// start.</summary>
+    /// <summary>
+    /// The members that the host's configuration lists. Commands keep the list in kubeadmcfg.yaml up to date; a manifest keeps the list
+    /// from the member's first start.
+    /// </summary>
     public IEnumerable<(string Name, string PeerUrl)> KnownMembers
         => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")
             .Select(entry => (entry.Groups[1].Value, entry.Groups[2].Value));
 
-    /// <summary>True if etcd runs here, or has a manifest that is active or stopped.</summary>
+    /// <summary>Whether etcd is running on the host, or has an active or stopped manifest there.</summary>
     public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
 
     /// <summary>The cluster ID in the data's write-ahead log; null without readable data.</summary>
@@ -38,7 +40,7 @@ internal sealed partial record InspectedHost(
 
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
-    /// <summary>The etcd version of a member that runs or was stopped. A manifest that does not start is ignored.</summary>
+    /// <summary>The etcd version of a running or stopped member. A manifest whose etcd fails to start is ignored.</summary>
     public Version? Version
         => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;
 

@@ -2,11 +2,13 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>Decides whether a command may change a cluster at all, before it makes its first change. Pure.</summary>
+/// <summary>Decides whether a command may change a cluster at all, before it makes its first change. Has no side effects.</summary>
 internal static class SafetyRules
 {
-    /// <summary>The first reason to refuse the request; null if there is none.</summary>
-    /// <remarks>Causes come before their symptoms. For example, an interrupted restore also looks like another cluster's data.</remarks>
+    /// <summary>Returns the first reason to refuse the request; null if there is none.</summary>
+    /// <remarks>
+    /// Causes are checked before their symptoms. For example, an interrupted restore also looks like another cluster's data.
+    /// </remarks>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => UnfinishedRule.OfRestore(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
@@ -18,8 +20,8 @@ internal static class SafetyRules
             ?? FreshnessRule.OfContent(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
-    // The quorum guard applies these rules to each member before it stops or starts. An operation that changes other things before that
-    // point, or that works on several members in turn, is refused here already.
+    // The quorum guard applies these rules to each member just before it stops or starts. Operations that make other changes before that
+    // point, or that work on several members in turn, are checked here so that they fail early.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
         NextStartRule.Check? check = request.Operation switch

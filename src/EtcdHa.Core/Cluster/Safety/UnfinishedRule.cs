@@ -7,11 +7,13 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>While a restore, an upgrade, a CA rotation or a member change is unfinished, other commands either work correctly with it or
-/// are refused with the command that finishes it.</summary>
+/// <summary>
+/// Refuses commands that conflict with an unfinished restore, upgrade, CA rotation or member change. The error names the command that
+/// finishes the operation.
+/// </summary>
 internal static class UnfinishedRule
 {
-    /// <summary>Whether a restore has started, and the cluster cannot get a quorum unless the restore is finished.</summary>
+    /// <summary>Checks whether a restore has started and the cluster cannot get a quorum until the restore is finished.</summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
         InspectedHost[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
@@ -21,21 +23,23 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // A lost host may have come back. Enough members with the old data can then be started, and the restore itself refuses to go on.
+        // A lost host may have come back. If enough members have the old data, they can be started, and the restore refuses to continue.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
     }
 
-    /// <summary>The hosts that still have the working files of a restore, although the cluster has a quorum and every one of them has its
-    /// manifest. The files hold a full copy of the data.</summary>
+    /// <summary>
+    /// Returns the hosts that still have a restore's working files, although the cluster has a quorum and all these hosts have their
+    /// manifests. The files hold a full copy of the data.
+    /// </summary>
     public static IReadOnlyList<InspectedHost> WithFinishedRestore(ClusterFacts facts)
     {
         InspectedHost[] marked = [.. facts.Members.Where(h => h.Restore is not null)];
         return facts.RunningClusterId is not null && marked.All(h => h.IsInstalled) ? marked : [];
     }
 
-    /// <summary>Whether the members have different versions of etcd because an upgrade was held or interrupted.</summary>
+    /// <summary>Checks whether the members have different etcd versions because an upgrade was paused or interrupted.</summary>
     public static bool IsUpgrading(ClusterFacts facts)
     {
         Version[] versions = [.. facts.Members.Select(h => h.Version).OfType<Version>()];
@@ -54,14 +58,14 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // If the staging folder of the rotation is lost, the only way out is a new rotation. A lost folder looks like a mistyped path, and
-        // the new rotation makes the first one impossible to finish or undo, so the operator has to ask for it.
+        // If the rotation's staging folder is lost, only a new rotation can recover. The operator must request that explicitly: a lost
+        // folder looks like a mistyped path, and the new rotation makes the first one impossible to finish or undo.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // The staging folder of the rotation has the right certificates for each pass, so most commands work with that folder.
+        // The rotation's staging folder has the correct certificates for each phase, so most commands work with that folder.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -94,7 +98,7 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // The commands for members finish or undo their own interrupted runs, and refuse to work around those of other members.
+        // The member commands finish or undo their own interrupted runs, and do their own check for other members' interrupted runs.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

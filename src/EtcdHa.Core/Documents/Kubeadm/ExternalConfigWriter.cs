@@ -4,23 +4,26 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>Writes the ClusterConfiguration by which a control plane uses this etcd: <c>etcd.external</c> with every member's client URL
-/// and the API server's client certificate. kubeadm wants https URLs when files are named, and CA, certificate and key together.</summary>
+/// <summary>
+/// Writes the ClusterConfiguration that connects a control plane to this etcd cluster: <c>etcd.external</c> with every member's client URL
+/// and the API server's client certificate. If certificate files are specified, kubeadm requires https URLs and all three files (CA,
+/// certificate and key).
+/// </summary>
 internal static class ExternalConfigWriter
 {
-    /// <summary>The page's place of the CA certificate on a control-plane host.</summary>
+    /// <summary>The path of the CA certificate on a control-plane host, as in the kubeadm guide.</summary>
     public const string DefaultCaFile = EtcdTopology.DefaultCertificatesDirectory + "/etcd/ca.crt";
 
-    /// <summary>The page's place of the client certificate.</summary>
+    /// <summary>The path of the client certificate, as in the kubeadm guide.</summary>
     public const string DefaultCertFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.crt";
 
-    /// <summary>The page's place of the client certificate's key.</summary>
+    /// <summary>The path of the client certificate's key, as in the kubeadm guide.</summary>
     public const string DefaultKeyFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.key";
 
-    /// <summary>The document, its values checked; no file is written.</summary>
-    /// <param name="apiVersion">v1beta3 or v1beta4; null: the newest that the control plane's kubeadm reads.</param>
-    /// <exception cref="EtcdTopologyException"><c>ExternalConfigApiVersion</c>: an older API version; <c>KubernetesVersion…</c>,
-    /// <c>KubeadmApiVersion…</c>, <c>Path…</c>.</exception>
+    /// <summary>Validates the values and returns the document. No file is written.</summary>
+    /// <param name="apiVersion">v1beta3 or v1beta4, or null for the newest version that the control plane's kubeadm supports.</param>
+    /// <exception cref="EtcdTopologyException"><c>ExternalConfigApiVersion</c>: the API version is older than v1beta3. Also
+    /// <c>KubernetesVersion…</c>, <c>KubeadmApiVersion…</c> and <c>Path…</c>.</exception>
     public static EtcdExternalConfig Write(
         EtcdTopology topology, string kubernetesVersion, string? apiVersion, string caFile, string certFile, string keyFile)
     {

@@ -4,11 +4,12 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>Files of one cluster's members must agree in all that a topology says once; default and absent are the same.</summary>
+/// <summary>Checks that the members' kubeadm files agree on every cluster-wide setting. An omitted value is equal to its default.</summary>
 internal static class KubeadmAgreement
 {
-    /// <summary>Refuses the first difference, naming both files.</summary>
-    /// <param name="isVersionGiven">True: the files' own versions do not count.</param>
+    /// <summary>Throws on the first setting that differs. The error names both files.</summary>
+    /// <param name="isVersionGiven">Whether the caller specified a Kubernetes version. If so, the versions in the files are not
+    /// compared.</param>
     public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members, bool isVersionGiven)
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
@@ -47,7 +48,10 @@ internal static class KubeadmAgreement
         }
     }
 
-    /// <summary>The members of the file that names most: a cluster that was grown has one more in each file.</summary>
+    /// <summary>
+    /// Returns the longest <c>initial-cluster</c> list. If members were added one at a time, each file lists one more member than the
+    /// previous file.
+    /// </summary>
     public static IReadOnlyList<(string Name, MemberUrl Url)> Longest(IEnumerable<KubeadmMember> members)
         => members.Select(m => m.Cluster).MaxBy(cluster => cluster.Count)!;
 

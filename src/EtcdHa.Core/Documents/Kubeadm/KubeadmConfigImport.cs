@@ -6,14 +6,18 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 
 internal sealed record KubeadmConfigText(string Source, string Text);
 
-/// <summary>Makes a topology of the configuration files of a cluster's members. Members come from <c>initial-cluster</c>; a member whose
-/// file is not given is taken to have the others' ports. What a topology cannot say is refused, never dropped.</summary>
+/// <summary>
+/// Builds a topology from the kubeadm configuration files of a cluster's members. The member list comes from <c>initial-cluster</c>. A
+/// member without a file is assumed to use the same ports as the others. Settings that a topology cannot express are rejected, never
+/// dropped.
+/// </summary>
 internal static partial class KubeadmConfigImport
 {
-    /// <summary>Reads the files of one cluster, one a member, all of them or some.</summary>
-    /// <param name="kubernetesVersion">In place of the files' own version, or null.</param>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file's structure, with line and column; <c>KubeadmConfig…</c>: files
-    /// that contradict each other or say what a topology cannot; and what <see cref="TopologyRules.Validate"/> refuses.</exception>
+    /// <summary>Reads the files of some or all members of a cluster, one file per member.</summary>
+    /// <param name="kubernetesVersion">Overrides the version in the files, unless null.</param>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file is malformed (with line and column). <c>KubeadmConfig…</c>: the
+    /// files contradict each other or have settings that a topology cannot express. Also the errors of
+    /// <see cref="TopologyRules.Validate"/>.</exception>
     public static ValidatedTopology Read(IReadOnlyList<KubeadmConfigText> files, string? kubernetesVersion)
     {
         KubeadmConfigFile[] read = [.. files.Select(f => KubeadmConfigReader.Read(f.Text, f.Source))];
@@ -29,9 +33,11 @@ internal static partial class KubeadmConfigImport
         return validated with { Warnings = [.. warnings, .. validated.Warnings] };
     }
 
-    /// <summary>Joins what is known of each member of a cluster, from wherever, to a topology. In what its manifests differ from what they
-    /// were is for the caller to see.</summary>
-    /// <exception cref="EtcdTopologyException">As <see cref="Read"/>, but for the files' structure.</exception>
+    /// <summary>
+    /// Combines per-member configurations from any source into a topology. The caller must check whether the topology's manifests differ
+    /// from the original manifests.
+    /// </summary>
+    /// <exception cref="EtcdTopologyException">The same errors as <see cref="Read"/>, except those for malformed files.</exception>
     public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files)
         => Join(files, [.. files.Select(f => new KubeadmMember(f))], null, []);
 
@@ -63,21 +69,21 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Vendors add to the version of the release they ship: v1.27.6+vmware.1, v1.28.4-eks-8cb36c9.
+    // Vendors append a suffix to the Kubernetes version: v1.27.6+vmware.1, v1.28.4-eks-8cb36c9.
     private static string? Release(KubeadmConfigFile file, List<string> warnings)
     {
         string? version = file.Config.KubernetesVersion;
         if (VendorsVersion().Match(version ?? "") is not { Success: true } match)
         {
-            // kubeadm takes stable, or latest-1, for a label whose meaning changes.
+            // kubeadm also accepts labels such as stable or latest-1. Ignore them, because their meaning changes over time.
             return KubernetesVersion.TryParse(version, out _) ? version : null;
         }
 
-        warnings.Add($"{file.Source}: kubernetesVersion {version} is taken to be {match.Groups[1].Value}.");
+        warnings.Add($"{file.Source}: kubernetesVersion {version} is treated as {match.Groups[1].Value}.");
         return match.Groups[1].Value;
     }
 
-    // The files' API version stays, unless another Kubernetes version was asked for whose kubeadm does not read it.
+    // Keep the files' API version, unless the caller specified a Kubernetes version whose kubeadm does not support it.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;
@@ -87,7 +93,7 @@ internal static partial class KubeadmConfigImport
             return api;
         }
 
-        warnings.Add($"{file.Source}: kubeadm of Kubernetes {release} does not read {api}; the topology takes {release.ApiVersions[^1]}.");
+        warnings.Add($"{file.Source}: kubeadm {release} does not support {api}. The topology uses {release.ApiVersions[^1]} instead.");
         return null;
     }
 
@@ -136,14 +142,14 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // What all files say alike of a name.
+    // Returns the items that have the same name and values in every member's file.
     private static T[] Alike<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
     {
         ILookup<string, T>[] all = [.. members.Select(m => list(m).ToLookup(name))];
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
-    // The SANs of all members stand last in each member's list.
+    // Returns the common suffix of the lists. The SANs that all members share come last in each member's list.
     private static string[] CommonEnd(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];
@@ -168,20 +174,20 @@ internal static partial class KubeadmConfigImport
         foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
         {
             warnings.Add(
-                $"{file.Source}: no node name and advertise address of InitConfiguration, so kubeadm took those of the machine it ran on, "
-                    + "and the certificates made of it carry them (kubernetes/website#31287); they are taken from initial-cluster here.");
+                $"{file.Source}: InitConfiguration lacks the node name or the advertise address. kubeadm then uses those of the machine "
+                + "it runs on, also in the certificates (kubernetes/website#31287). The topology uses the values from initial-cluster.");
         }
 
         string[] missing = [.. topology.Members.Select(m => m.Name).Except(members.Select(m => m.Name))];
         if (missing.Length > 0)
         {
             warnings.Add(
-                $"No file of {string.Join(", ", missing)}: known from initial-cluster only; its ports, SANs and extra arguments are "
-                    + "taken to be those all members have.");
+                $"No configuration file was specified for {string.Join(", ", missing)} (listed in initial-cluster). The topology assumes "
+                + "the ports, SANs and extra arguments that the other members share.");
         }
     }
 
-    // A pre-release is no release.
+    // Pre-release suffixes (alpha, beta, rc) are not vendor suffixes.
     [GeneratedRegex(@"\A(v?[0-9]+\.[0-9]+\.[0-9]+)(\+|-(?!alpha|beta|rc)).+\z", RegexOptions.CultureInvariant)]
     private static partial Regex VendorsVersion();
 }

@@ -4,11 +4,13 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>A configuration file as it says, and sentences for the operator about what of it is not used.</summary>
+/// <summary>A parsed kubeadm configuration file, with warnings about the parts that are ignored.</summary>
 internal sealed record KubeadmConfigFile(string Source, KubeadmEtcdConfig Config, IReadOnlyList<string> Warnings);
 
-/// <summary>Reads a kubeadm configuration file of v1beta1 to v1beta4, exactly as it says. A field that is unknown, misspelt or given twice
-/// is an error with line and column, where kubeadm warns, goes on without it and makes certificates without the SANs.</summary>
+/// <summary>
+/// Reads a kubeadm configuration file (v1beta1 to v1beta4) without applying defaults. An unknown, misspelled or duplicate field is an error
+/// with line and column. kubeadm only warns and ignores such a field, which can produce certificates without their SANs.
+/// </summary>
 internal sealed class KubeadmConfigReader
 {
     private readonly string _source;
@@ -18,8 +20,8 @@ internal sealed class KubeadmConfigReader
 
     private KubeadmConfigReader(string source, string apiVersion) => (_source, _fields) = (source, new KubeadmFields(apiVersion));
 
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: its structure, with line and column; <c>KubeadmConfig…</c>: what it
-    /// asks for cannot be a topology's.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: the file is malformed (with line and column). <c>KubeadmConfig…</c>:
+    /// the file has settings that a topology cannot express.</exception>
     public static KubeadmConfigFile Read(string text, string source)
     {
         KubeadmDocuments documents = KubeadmDocuments.Read(text, source);
@@ -46,7 +48,7 @@ internal sealed class KubeadmConfigReader
         {
             NodeName = NodeName(node is null ? null : Given(node, "name")),
 
-            // For an unspecified one, as for none, kubeadm takes the machine's own.
+            // kubeadm treats 0.0.0.0 and :: like a missing address and uses the machine's own address.
             AdvertiseAddress = endpoint is not null && Given(endpoint, "advertiseAddress") is { } address and not ("0.0.0.0" or "::")
                 ? address : null,
             HealthCheckTimeout = timeouts?.Duration("controlPlaneComponentHealthCheck"),
@@ -106,7 +108,7 @@ internal sealed class KubeadmConfigReader
         };
     }
 
-    // Of variables with the same name kubeadm takes the last.
+    // If several variables have the same name, kubeadm uses the last one.
     private IEnumerable<EtcdEnvironmentVariable> ExtraEnvs(YamlMapReader local)
     {
         foreach (IGrouping<string, EtcdEnvironmentVariable> variable in local
@@ -115,14 +117,14 @@ internal sealed class KubeadmConfigReader
         {
             if (variable.Distinct().Count() > 1)
             {
-                _warnings.Add($"{_source}: environment variable {variable.Key} is given more than once; kubeadm takes the last.");
+                _warnings.Add($"{_source}: environment variable {variable.Key} is set more than once. kubeadm uses the last value.");
             }
 
             yield return variable.Last();
         }
     }
 
-    // A map of v1beta1 to v1beta3 comes as kubeadm converts it, sorted by name; the list of v1beta4 as it stands.
+    // The map in v1beta1 to v1beta3 is sorted by name, as in kubeadm's conversion. The list in v1beta4 keeps its order.
     private EtcdNameValue[] ExtraArgs(YamlMapReader local) => _fields.ApiVersion == KubeadmApiVersions.WithLists
         ? [.. local.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
             .Select(a => new EtcdNameValue(a.RequiredText("name"), a.Text("value") ?? ""))]
@@ -134,7 +136,7 @@ internal sealed class KubeadmConfigReader
         string? name = given?.Trim().ToLowerInvariant();
         if (name != given)
         {
-            _warnings.Add($"{_source}: the node name '{given}' is taken as '{name}', as kubeadm takes it.");
+            _warnings.Add($"{_source}: the node name '{given}' is normalized to '{name}', as in kubeadm.");
         }
 
         return name;
@@ -157,7 +159,7 @@ internal sealed class KubeadmConfigReader
     private void NoteUnused(YamlMapReader map, string prefix, IReadOnlyList<string> known, params string[] used) =>
         _unused.AddRange(known.Except(["apiVersion", "kind", .. used]).Where(f => map.Find(f) is not null).Select(f => prefix + f));
 
-    // To kubeadm an empty text is a text not given.
+    // kubeadm treats an empty string as not set.
     private static string? Given(YamlMapReader map, string name) => map.Text(name) is { Length: > 0 } text ? text : null;
 
     private List<string> Warnings(KubeadmDocuments documents)
@@ -165,17 +167,17 @@ internal sealed class KubeadmConfigReader
         if (documents.LeftOut.Count > 0)
         {
             _warnings.Add(
-                $"{_source}: left out, as they say nothing about etcd: documents of kind {string.Join(", ", documents.LeftOut)}.");
+                $"{_source}: ignored document kinds that do not affect etcd: {string.Join(", ", documents.LeftOut)}.");
         }
 
         if (_unused.Remove("patches"))
         {
-            _warnings.Add($"{_source}: patches are not taken over; one of etcd changes its manifest. See -ExtraArg and -ExtraEnv.");
+            _warnings.Add($"{_source}: patches are not imported. If a patch changes the etcd manifest, see -ExtraArg and -ExtraEnv.");
         }
 
         if (_unused.Count > 0)
         {
-            _warnings.Add($"{_source}: left out, as they say nothing about etcd: {string.Join(", ", _unused)}.");
+            _warnings.Add($"{_source}: ignored fields that do not affect etcd: {string.Join(", ", _unused)}.");
         }
 
         return _warnings;

@@ -4,17 +4,21 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>Writes a member's kubeadm configuration in the topology's API version: the documented page's two documents, InitConfiguration
-/// with the member's name and address and ClusterConfiguration with <c>etcd.local</c>. Without the first, kubeadm takes name and address of
-/// the machine it runs on, and every member's certificates carry that machine's (kubernetes/website#31287). Layout, order and quotes are
-/// the page's: four spaces a level, list items at their parent's.</summary>
+/// <summary>
+/// Writes a member's kubeadm configuration in the topology's API version. As in the kubeadm guide, there are two documents:
+/// InitConfiguration with the member's name and address, and ClusterConfiguration with <c>etcd.local</c>. Without InitConfiguration,
+/// kubeadm puts the name and address of the machine it runs on into every member's certificates (kubernetes/website#31287). Layout, order
+/// and quoting follow the guide: four spaces per level, and list items at the indentation of their parent.
+/// </summary>
 internal static class KubeadmConfigWriter
 {
-    /// <summary>The whole file, UTF-8 text with LF, the same for the same input. Only what differs from kubeadm's default is
-    /// written.</summary>
-    /// <param name="clusterConfigurationOnly">True: without InitConfiguration, as the page of v1beta1 and v1beta2 had it.</param>
-    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>: asked for in another API version;
-    /// <c>KubeadmApiVersion…</c>: not read by that kubeadm, or without a field for something the topology asks for.</exception>
+    /// <summary>
+    /// Returns the file's text (UTF-8, LF line endings). The output is deterministic and omits values that equal kubeadm's defaults.
+    /// </summary>
+    /// <param name="clusterConfigurationOnly">Whether to omit InitConfiguration, as the kubeadm guide did for v1beta1 and v1beta2.</param>
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>: InitConfiguration is required in this API version.
+    /// <c>KubeadmApiVersion…</c>: kubeadm does not support the API version, or the API version has no field for a topology
+    /// setting.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member, bool clusterConfigurationOnly = false)
     {
         CheckShape(topology, clusterConfigurationOnly);
@@ -35,7 +39,7 @@ internal static class KubeadmConfigWriter
         return yaml.ToString();
     }
 
-    /// <summary>Refuses the old page's shape in an API version whose page never had it.</summary>
+    /// <summary>Rejects a file without InitConfiguration in the API versions for which the kubeadm guide always included it.</summary>
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {
@@ -66,7 +70,7 @@ internal static class KubeadmConfigWriter
         }
     }
 
-    // What the API version has no field for was refused when the topology was validated.
+    // Topology validation has already rejected settings for which the API version has no field.
     private static void Cluster(YamlLines yaml, KubeadmEtcdConfig config)
     {
         Head(yaml, config.ApiVersion, "ClusterConfiguration");
@@ -95,7 +99,7 @@ internal static class KubeadmConfigWriter
             return;
         }
 
-        // A map, so that none can be given twice.
+        // Before v1beta4, extraArgs is a map, so an argument cannot be repeated.
         yaml.Line(8, "extraArgs:");
         foreach (EtcdNameValue argument in config.ExtraArgs)
         {

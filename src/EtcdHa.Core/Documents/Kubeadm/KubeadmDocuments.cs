@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>The documents of one kubeadm configuration file that concern etcd, and what else lies in it.</summary>
+/// <summary>The YAML documents in a kubeadm configuration file that affect etcd, and the kinds of the other documents.</summary>
 internal sealed record KubeadmDocuments
 {
     private const string Init = "InitConfiguration";
@@ -11,10 +11,10 @@ internal sealed record KubeadmDocuments
 
     private static readonly string[] TypeMeta = ["apiVersion", "kind"];
 
-    /// <summary>Kinds of kubeadm's group that no <c>kubeadm init phase</c> of etcd reads.</summary>
+    /// <summary>Kinds in kubeadm's API group that the etcd phases of <c>kubeadm init phase</c> do not read.</summary>
     private static readonly string[] OtherKinds = ["JoinConfiguration", "ResetConfiguration", "UpgradeConfiguration", "ClusterStatus"];
 
-    /// <summary>The kubeadm that could still convert an API version (K: util/config/common.go).</summary>
+    /// <summary>The last kubeadm version that can convert each obsolete API version (kubeadm util/config/common.go).</summary>
     private static readonly Dictionary<string, string> LastReader = new(StringComparer.Ordinal)
     {
         ["v1alpha1"] = "v1.11",
@@ -26,10 +26,10 @@ internal sealed record KubeadmDocuments
     public YamlMap? InitConfiguration { get; private init; }
     public YamlMap? ClusterConfiguration { get; private init; }
 
-    /// <summary>Kinds of documents that say nothing about etcd.</summary>
+    /// <summary>The kinds of the documents that do not affect etcd.</summary>
     public required IReadOnlyList<string> LeftOut { get; init; }
 
-    /// <summary>Reads a file's documents and tells them apart.</summary>
+    /// <summary>Reads the documents in a file and classifies them by kind.</summary>
     public static KubeadmDocuments Read(string text, string source)
     {
         Dictionary<string, YamlMap> found = new(StringComparer.Ordinal);
@@ -67,7 +67,7 @@ internal sealed record KubeadmDocuments
         };
     }
 
-    // A document's fields depend on its kind: only the two that name it are looked at here.
+    // The valid fields depend on the document's kind, so only apiVersion and kind are read here.
     private static (YamlMapReader Head, string Group, string Version, string Kind) Head(YamlTree document, string source)
     {
         YamlTree fields = document is YamlMap map
@@ -87,7 +87,7 @@ internal sealed record KubeadmDocuments
 
         if (!KubeadmApiVersions.All.Contains(version))
         {
-            string known = $"{KubeadmApiVersions.Group}/ and one of {string.Join(", ", KubeadmApiVersions.All)}";
+            string known = $"{KubeadmApiVersions.Group}/ followed by one of {string.Join(", ", KubeadmApiVersions.All)}";
             throw Invalid("apiVersion", $"{KubeadmApiVersions.Group}/{version}", known);
         }
 

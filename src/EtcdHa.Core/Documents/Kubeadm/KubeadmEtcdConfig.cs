@@ -3,24 +3,30 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>What a member's kubeadm configuration says of etcd, whatever the API version: made of a topology, or read from a file with
-/// nothing added. Null: not written, kubeadm's default holds.</summary>
+/// <summary>
+/// The etcd settings in a member's kubeadm configuration, independent of the API version. They are built from a topology, or read from a
+/// file without applying defaults. A null property is omitted from the file, so kubeadm's default applies.
+/// </summary>
 internal sealed record KubeadmEtcdConfig
 {
-    /// <summary><c>v1beta1</c> … <c>v1beta4</c>.</summary>
+    /// <summary>The kubeadm API version, <c>v1beta1</c> to <c>v1beta4</c>.</summary>
     public required string ApiVersion { get; init; }
 
-    /// <summary>True for v1beta4: extra arguments are a list that keeps order and duplicates; extraEnvs, encryptionAlgorithm, validity
-    /// periods and timeouts exist.</summary>
+    /// <summary>
+    /// Whether the API version is v1beta4. In v1beta4, extra arguments are a list that keeps order and duplicates. It also adds extraEnvs,
+    /// encryptionAlgorithm, validity periods and timeouts.
+    /// </summary>
     public bool HasLists => ApiVersion == KubeadmApiVersions.WithLists;
 
-    /// <summary>The node name as kubeadm takes it: trimmed and in lower case. Null: that of the machine kubeadm runs on.</summary>
+    /// <summary>The node name, trimmed and in lower case as in kubeadm. If null, kubeadm uses the name of the machine it runs on.</summary>
     public string? NodeName { get; init; }
 
-    /// <summary>Null: the address of the default route's interface of the machine kubeadm runs on.</summary>
+    /// <summary>
+    /// The advertise address. If null, kubeadm uses the address of the default route's interface on the machine it runs on.
+    /// </summary>
     public string? AdvertiseAddress { get; init; }
 
-    /// <summary>Null: kubeadm asks the network for the newest.</summary>
+    /// <summary>The Kubernetes version. If null, kubeadm looks up the latest version online.</summary>
     public string? KubernetesVersion { get; init; }
 
     public string? CertificatesDirectory { get; init; }
@@ -28,10 +34,10 @@ internal sealed record KubeadmEtcdConfig
     public TimeSpan? CertificateValidityPeriod { get; init; }
     public TimeSpan? CaCertificateValidityPeriod { get; init; }
 
-    /// <summary><c>imageRepository</c> of the whole cluster; that of <c>etcd.local</c> wins over it.</summary>
+    /// <summary>The cluster-wide <c>imageRepository</c>. The value in <c>etcd.local</c> takes precedence.</summary>
     public string? ClusterImageRepository { get; init; }
 
-    /// <summary><c>imageRepository</c> of <c>etcd.local</c>.</summary>
+    /// <summary>The <c>imageRepository</c> in <c>etcd.local</c>.</summary>
     public string? ImageRepository { get; init; }
 
     public string? ImageTag { get; init; }
@@ -39,7 +45,9 @@ internal sealed record KubeadmEtcdConfig
     public IReadOnlyList<string> ServerCertSans { get; init; } = [];
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 
-    /// <summary>In the order of the file, or of the page; <see cref="ConvertedExtraArgs"/> is what kubeadm works with.</summary>
+    /// <summary>
+    /// The extra arguments in the order of the file or of the kubeadm guide. kubeadm uses <see cref="ConvertedExtraArgs"/>.
+    /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; } = [];
 
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init; } = [];
@@ -47,8 +55,10 @@ internal sealed record KubeadmEtcdConfig
     /// <summary>How long the startup probe may fail; kubeadm's default is 4 min.</summary>
     public TimeSpan? HealthCheckTimeout { get; init; }
 
-    /// <summary>The extra arguments as kubeadm has them after conversion: of the map of v1beta1 to v1beta3 a list sorted by name (K:
-    /// apis/kubeadm/v1beta3/conversion.go), of v1beta4 the list as it is, duplicates included.</summary>
+    /// <summary>
+    /// The extra arguments after kubeadm's conversion. The map in v1beta1 to v1beta3 becomes a list sorted by name (kubeadm
+    /// apis/kubeadm/v1beta3/conversion.go). The list in v1beta4 is unchanged and keeps its duplicates.
+    /// </summary>
     public IReadOnlyList<EtcdNameValue> ConvertedExtraArgs =>
         HasLists ? ExtraArgs : [.. ExtraArgs.OrderBy(a => a.Name, StringComparer.Ordinal)];
 

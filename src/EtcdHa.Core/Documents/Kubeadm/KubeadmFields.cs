@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>The fields of kubeadm's types by API version (K: apis/kubeadm/v1beta1 … v1beta4/types.go). Those that say nothing about etcd
-/// are known too, so that a misspelt one is told from one that is only of no use here.</summary>
+/// <summary>
+/// The fields of kubeadm's types in each API version (kubeadm apis/kubeadm/v1beta1 … v1beta4/types.go). Fields that do not affect etcd are
+/// listed too, to distinguish a misspelled field from an unused one.
+/// </summary>
 internal sealed record KubeadmFields(string ApiVersion)
 {
     private static readonly string[] TypeMeta = ["apiVersion", "kind"];
@@ -10,7 +12,7 @@ internal sealed record KubeadmFields(string ApiVersion)
     private bool SinceV1Beta2 => ApiVersion is not "v1beta1";
     private bool SinceV1Beta3 => ApiVersion is "v1beta3" or "v1beta4";
 
-    /// <summary>The document with the node's name and address.</summary>
+    /// <summary>The fields of InitConfiguration, which holds the node's name and address.</summary>
     public IReadOnlyList<string> InitConfiguration =>
     [
         .. TypeMeta, "bootstrapTokens", "nodeRegistration", "localAPIEndpoint",
@@ -19,7 +21,7 @@ internal sealed record KubeadmFields(string ApiVersion)
         .. When(IsV1Beta4, "dryRun", "timeouts"),
     ];
 
-    /// <summary>The document with <c>etcd</c>.</summary>
+    /// <summary>The fields of ClusterConfiguration, which holds the <c>etcd</c> settings.</summary>
     public IReadOnlyList<string> ClusterConfiguration =>
     [
         .. TypeMeta, "etcd", "networking", "kubernetesVersion", "controlPlaneEndpoint", "apiServer", "controllerManager", "scheduler",

@@ -3,10 +3,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>The member that one configuration file is for, and the arguments by which a topology knows it.</summary>
+/// <summary>The member that a kubeadm configuration file describes, with the etcd arguments that map to topology fields.</summary>
 internal sealed class KubeadmMember
 {
-    /// <summary>Arguments a topology makes by itself.</summary>
+    /// <summary>The etcd arguments that are generated from the topology.</summary>
     private static readonly string[] Made =
     [
         "initial-cluster", "initial-cluster-state", MemberArguments.InitialClusterToken, "name", "listen-peer-urls", "listen-client-urls",
@@ -22,7 +22,7 @@ internal sealed class KubeadmMember
         if (repeated is not null)
         {
             IEnumerable<string> values = file.Config.ExtraArgs.Where(a => a.Name == repeated).Select(a => a.Value);
-            throw NotTopology(repeated, string.Join(" and ", values), "the argument once");
+            throw NotTopology(repeated, string.Join(" and ", values), "a single value");
         }
 
         Name = file.Config.NodeName ?? Argument("name") ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);
@@ -42,35 +42,35 @@ internal sealed class KubeadmMember
 
         Address = Url.IsAddress ? Url.Host
             : advertised ?? throw NotTopology(
-                "initial-cluster", Url.ToString(), "an IP address, or advertiseAddress beside the name: etcd listens on addresses only");
+                "initial-cluster", Url.ToString(), "an IP address, or a DNS name plus advertiseAddress (etcd binds only to IP addresses)");
 
         Metrics = MetricsPort();
     }
 
     public string Source => _file.Source;
 
-    /// <summary>The node's name, else etcd's.</summary>
+    /// <summary>The node name or, if that is not set, etcd's <c>name</c> argument.</summary>
     public string Name { get; }
 
-    /// <summary>The members of <c>initial-cluster</c> in its order; the file's own alone when it has none.</summary>
+    /// <summary>The members in <c>initial-cluster</c>, in order. Only this member if the file has no <c>initial-cluster</c>.</summary>
     public IReadOnlyList<(string Name, MemberUrl Url)> Cluster { get; }
 
-    /// <summary>The member's own peer URL, of its address or of its DNS name.</summary>
+    /// <summary>The member's peer URL, which contains its IP address or its DNS name.</summary>
     public MemberUrl Url { get; }
 
-    /// <summary>Where the member listens.</summary>
+    /// <summary>The IP address that the member listens on.</summary>
     public string Address { get; }
 
     public int ClientPort => Argument("advertise-client-urls") is not string urls ? 2379
         : MemberUrl.Parse(urls) is { Scheme: "https" } url && url.Host == Url.Host ? url.Port
         : throw NotTopology("advertise-client-urls", urls, $"one https URL of {Url.Host}");
 
-    /// <summary>The port of a metrics listener on loopback; null when the file has another kind of listener.</summary>
+    /// <summary>The port of the metrics listener on loopback, or null if the file configures a different kind of listener.</summary>
     public int? Metrics { get; }
 
     public string? Token => Argument(MemberArguments.InitialClusterToken);
 
-    /// <summary>The arguments that no field of a topology stands for.</summary>
+    /// <summary>The arguments that have no corresponding topology field.</summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
         [.. _file.Config.ExtraArgs.Where(a => !Made.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
 
@@ -79,12 +79,14 @@ internal sealed class KubeadmMember
     public IReadOnlyList<string> ServerSans => OtherSans(_file.Config.ServerCertSans);
     public IReadOnlyList<string> PeerSans => OtherSans(_file.Config.PeerCertSans);
 
-    /// <summary>Whether an argument has a URL of this member, which no other one can listen on.</summary>
+    /// <summary>Checks whether an argument contains a URL of this member. No other member can listen on such a URL.</summary>
     public bool IsNamedIn(EtcdNameValue argument)
         => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host && (host == Address || host == Url.Host));
 
-    /// <summary>Refuses a file whose arguments are not those the topology gives the member. What etcd can do without is let go with a
-    /// warning.</summary>
+    /// <summary>
+    /// Rejects a file whose arguments differ from those that the topology generates for the member. Differences that etcd does not need
+    /// produce only a warning.
+    /// </summary>
     public void CheckSame(EtcdTopology topology, List<string> warnings)
     {
         EtcdMember member = topology.Members.First(m => m.Name == Name);
@@ -105,16 +107,16 @@ internal sealed class KubeadmMember
         }
     }
 
-    // What clusters made by hand or grown member by member have, and a topology's have not.
+    // Returns a warning for values that are common in manually built or expanded clusters, but that a topology does not generate.
     private static string? Surplus(string name, string[] values, string expected) => name switch
     {
-        "initial-cluster-state" when values is ["existing"] => "is existing; etcd looks at it in a member's first start only.",
+        "initial-cluster-state" when values is ["existing"] => "is existing. etcd uses this setting only on a member's first start.",
         "listen-client-urls" or "listen-peer-urls" when values is [var only]
             && MemberUrl.Parse(only) is { Host: "0.0.0.0" or "::" } url && MemberUrl.Parse(expected)! with { Host = url.Host } == url
-            => $"is {only}; etcd will listen on {expected} only, as on the documented page.",
+            => $"is {only}. etcd will listen only on {expected}, as in the kubeadm guide.",
         "listen-client-urls" when values.Contains(expected) && values.Where(v => v != expected).ToArray() is [_, ..] others
             && others.All(o => MemberUrl.Parse(o)?.Host is "127.0.0.1" or "::1" or "localhost")
-            => $"has {string.Join(" and ", others)} besides; etcd will listen on {expected} only, as on the documented page.",
+            => $"also includes {string.Join(" and ", others)}. etcd will listen only on {expected}, as in the kubeadm guide.",
         _ => null,
     };
 
@@ -137,7 +139,7 @@ internal sealed class KubeadmMember
     private string[] OtherSans(IReadOnlyList<string> sans) =>
         [.. sans.Where(s => IpLiteral.Canonical(s) != Address && s != Url.Host).Distinct(StringComparer.Ordinal)];
 
-    // kubeadm's own initial-cluster: this member alone.
+    // kubeadm's default initial-cluster contains only this member.
     private MemberUrl AloneAt() => _file.Config.AdvertiseAddress is string address
         ? new("https", IpLiteral.Canonical(address), 2380)
         : throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);
@@ -153,7 +155,7 @@ internal sealed class KubeadmMember
                     : throw NotTopology("initial-cluster", string.Join('=', pair), "name=https://address-or-name:port")),
         ];
         string? repeated = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
-        return repeated is null ? members : throw NotTopology("initial-cluster", $"two URLs of {repeated}", "one URL a member");
+        return repeated is null ? members : throw NotTopology("initial-cluster", $"two URLs for {repeated}", "one URL per member");
     }
 
     private string? Argument(string name) => _file.Config.ExtraArgs.LastOrDefault(a => a.Name == name)?.Value;

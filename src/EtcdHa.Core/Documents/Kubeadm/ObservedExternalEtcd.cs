@@ -2,20 +2,21 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>What a ClusterConfiguration says of the etcd that its control plane uses, <c>etcd.external</c>.</summary>
-/// <param name="Endpoints">The endpoints; none where its etcd is kubeadm's own.</param>
+/// <summary>The <c>etcd.external</c> section of a control plane's ClusterConfiguration.</summary>
+/// <param name="Endpoints">The etcd endpoints. Empty if the control plane uses kubeadm's local etcd.</param>
 internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
 {
-    // Since 1.35 kubeadm has those for requests over HTTP, too; the same unless somebody made them others.
+    // kubeadm 1.35 added httpEndpoints for HTTP requests. The list equals endpoints unless someone changed it.
     private static readonly string[] Lists = ["endpoints", "httpEndpoints"];
 
-    /// <param name="source">What the text is called in errors.</param>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, <c>KubeadmConfig…</c>: it is none of kubeadm's.</exception>
+    /// <param name="source">The name of the text in error messages.</param>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, <c>KubeadmConfig…</c>: the text is not a kubeadm
+    /// configuration.</exception>
     public static ObservedExternalEtcd Read(string text, string source)
         => new([.. ListsOf(text, source).Take(1).SelectMany(Values)]);
 
-    /// <summary>The same text with other endpoints; everything else stays as it is, byte for byte.</summary>
-    /// <returns>Null when it has none, or not one a line.</returns>
+    /// <summary>Replaces the endpoints in the text. Everything else is preserved byte for byte.</summary>
+    /// <returns>The new text, or null if the text has no endpoints or does not list them one per line.</returns>
     public static string? With(string text, string source, IReadOnlyList<string> endpoints)
     {
         List<string> lines = [.. text.Split('\n')];

@@ -3,13 +3,13 @@ using Tomlyn.Model;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>What a configuration of containerd says of its CRI plugin, the part a kubelet talks to.</summary>
-/// <param name="Version">That of the file's form, 1 to 3.</param>
-/// <param name="IsDisabled">The plugin, or one it needs, is among the disabled ones.</param>
-/// <param name="RuntimeType">Of the default runtime; null: not said.</param>
-/// <param name="SystemdCgroup">The option of the default runtime; null: not said.</param>
-/// <param name="PluginSystemdCgroup">The flag <c>systemd_cgroup</c> of the plugin itself, which only the first runtime type has.</param>
-/// <param name="SandboxImage">The image every pod begins with; null: not said.</param>
+/// <summary>The containerd settings for the CRI plugin, which the kubelet connects to.</summary>
+/// <param name="Version">The version of the configuration format, 1 to 3.</param>
+/// <param name="IsDisabled">Whether the CRI plugin, or a plugin that it needs, is disabled.</param>
+/// <param name="RuntimeType">The type of the default runtime, or null if not set.</param>
+/// <param name="SystemdCgroup">The SystemdCgroup option of the default runtime, or null if not set.</param>
+/// <param name="PluginSystemdCgroup">The plugin's own <c>systemd_cgroup</c> flag, which only the v1 runtime type supports.</param>
+/// <param name="SandboxImage">The pod sandbox (pause) image, or null if not set.</param>
 internal sealed record ContainerdConfig(
     long Version, bool IsDisabled, string? RuntimeType, bool? SystemdCgroup, bool PluginSystemdCgroup, string? SandboxImage)
 {
@@ -23,7 +23,7 @@ internal sealed record ContainerdConfig(
     /// <summary>The registries in <c>registry.mirrors</c>, separated by spaces. Null if there are none.</summary>
     public string? InlineMirrors { get; init; }
 
-    /// <summary>Reads a file, or what <c>containerd config dump</c> prints; null: it is no TOML.</summary>
+    /// <summary>Parses a configuration file or the output of <c>containerd config dump</c>. Returns null if it is not valid TOML.</summary>
     public static ContainerdConfig? Read(IEnumerable<string> lines)
     {
         if (!TomlSerializer.TryDeserialize(string.Join('\n', lines), out TomlTable? config))
@@ -33,7 +33,7 @@ internal sealed record ContainerdConfig(
 
         long version = Find(config, "version") as long? ?? 1;
 
-        // containerd passes over what stands under the name the plugin has in another version of the form.
+        // The plugin's name depends on the format version. containerd ignores settings under another version's name.
         object? plugin = Find(config, "plugins", version switch { 1 => "cri", 2 => Cri, _ => CriRuntime });
         string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
         object? runtime = Find(plugin, "containerd", "runtimes", name);

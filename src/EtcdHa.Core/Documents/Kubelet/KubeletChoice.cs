@@ -1,14 +1,14 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>Decides what a host's kubelet is told, from what was asked for and found; refuses what cannot work.</summary>
+/// <summary>
+/// Chooses a host's kubelet settings from the requested options and the host's facts. Rejects combinations that cannot work.
+/// </summary>
 internal static class KubeletChoice
 {
-    /// <param name="kubeletVersion">What <c>kubelet --version</c> says; null or unreadable: the topology's version stands in.</param>
-    /// <exception cref="EtcdHostException">
-    /// <c>KubeletFlagRemoved</c>, <c>KubeletFieldUnknown</c>: the generation is not this kubelet's. <c>KubeletSettingWithoutFile</c>,
-    /// <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>,
-    /// <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c>, <c>CgroupDriverMismatch</c>.
-    /// </exception>
+    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's version is used.</param>
+    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnknown</c>: this kubelet does not support the
+    /// generation. Also <c>KubeletSettingWithoutFile</c>, <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>,
+    /// <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
@@ -16,7 +16,7 @@ internal static class KubeletChoice
         KubeletRelease? release = KubeletRelease.Read(kubeletVersion);
         if (release is null)
         {
-            warnings.Add($"the kubelet does not tell its version; taken for the topology's, {topologyVersion}.");
+            warnings.Add($"the kubelet version could not be determined. Assuming the topology's version, {topologyVersion}.");
             release = KubeletRelease.Read(topologyVersion);
         }
 
@@ -39,8 +39,8 @@ internal static class KubeletChoice
             : runtime?.CgroupDriver ?? pageDriver;
         if (options.CgroupDriver is null && runtime is { CgroupDriver: null })
         {
-            warnings.Add($"the cgroup driver of {runtime} could not be told; see {runtime.DriverSetting}, "
-                + $"and set kubelet.cgroupDriver in the topology if it is not {pageDriver}.");
+            warnings.Add($"the cgroup driver of {runtime} could not be determined. Check {runtime.DriverSetting}, "
+                + $"and set kubelet.cgroupDriver in the topology if the driver is not {pageDriver}.");
         }
 
         return new KubeletSettings(generation, release, driver, EndpointOf(options, generation, runtime))
@@ -50,8 +50,8 @@ internal static class KubeletChoice
         };
     }
 
-    /// <summary>The container runtime the kubelet is to use.</summary>
-    /// <param name="endpoint">The endpoint that was given; null: it is looked for.</param>
+    /// <summary>Selects the container runtime for the kubelet.</summary>
+    /// <param name="endpoint">The configured endpoint, or null to detect the runtime.</param>
     /// <exception cref="EtcdHostException"><c>ContainerRuntime…</c>, <c>DockershimRemoved</c>.</exception>
     public static ObservedRuntime? RuntimeFor(
         string host, string? endpoint, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
@@ -67,7 +67,7 @@ internal static class KubeletChoice
             ObservedRuntime? given = found.FirstOrDefault(r => r.Runtime != EtcdContainerRuntime.Docker && r.IsAt(endpoint));
             if (given is null)
             {
-                warnings.Add($"no known container runtime was found at {endpoint}; the kubelet needs one there.");
+                warnings.Add($"no known container runtime was found at {endpoint}. The kubelet needs a runtime at that endpoint.");
             }
 
             return given;
@@ -83,7 +83,8 @@ internal static class KubeletChoice
         };
     }
 
-    // Docker brings a containerd of its own. kubeadm took Docker then, up to 1.23; behind cri-dockerd Docker is no runtime of its own.
+    // Docker includes its own containerd. Up to 1.23, kubeadm preferred Docker when both were present.
+    // If cri-dockerd is present, Docker does not count as a separate runtime.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
@@ -105,7 +106,7 @@ internal static class KubeletChoice
         if (found.Count == 0)
         {
             warnings.Add(
-                "no container runtime was found; the page's settings are used. Until one runs there, the kubelet cannot start etcd.");
+                "no container runtime was found. Using the kubeadm guide's settings. The kubelet cannot start etcd without a runtime.");
         }
 
         return found is [var unfit, ..] ? unfit : null;
@@ -146,7 +147,7 @@ internal static class KubeletChoice
             : runtime.Endpoint);
     }
 
-    // A kubelet of another driver than its runtime's starts no pod.
+    // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
     private static string Checked(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
@@ -158,7 +159,7 @@ internal static class KubeletChoice
                 { Subject = host };
             }
 
-            warnings.Add($"the kubelet takes its cgroup driver, {actual}, from {runtime}; {given} has no effect.");
+            warnings.Add($"the kubelet gets its cgroup driver ({actual}) from {runtime}. The configured driver {given} has no effect.");
         }
 
         return given;

@@ -6,9 +6,9 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// The KubeletConfiguration: fields and order as on the page, then what was asked for beside them. Authentication and authorization are off
-/// because their defaults ask an API server, which is not there: <c>no client provided, cannot use webhook authentication</c>
-/// (kubernetes/kubernetes#68939). That is safe only as the kubelet listens on 127.0.0.1.
+/// Writes the KubeletConfiguration: the fields from the kubeadm guide in the guide's order, then any additional settings. Authentication
+/// and authorization are disabled because their defaults need an API server: <c>no client provided, cannot use webhook authentication</c>
+/// (kubernetes/kubernetes#68939). This is safe only because the kubelet listens on 127.0.0.1.
 /// </summary>
 internal static class KubeletConfiguration
 {
@@ -21,11 +21,11 @@ internal static class KubeletConfiguration
         return lines.ToString();
     }
 
-    /// <summary>Refuses settings that no kubelet could be given here, before any host is asked.</summary>
+    /// <summary>Rejects invalid or reserved kubelet settings before any host is contacted.</summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static void Check(string setting) => KubeletFields.Check(new EtcdKubeletOptions { Settings = setting });
 
-    /// <summary>True when the settings turn a field off that is on by default.</summary>
+    /// <summary>Checks whether the settings disable a field that is enabled by default.</summary>
     public static bool TurnsOff(string? setting, string field)
         => KubeletFields.Parse(setting)[field] is JsonValue value && value.GetValueKind() == JsonValueKind.False;
 }

@@ -3,12 +3,14 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// The files of the documented page's first step: a kubelet that runs static pods and nothing else, before any control plane exists. Up to
-/// Kubernetes 1.26 the page has a drop-in with flags only, since 1.27 a drop-in and a KubeletConfiguration.
+/// Generates the files for the first step of the kubeadm guide: a standalone kubelet that runs only static pods, before any control plane
+/// exists. Up to Kubernetes 1.26, the guide uses a drop-in with flags. Since 1.27, it uses a drop-in and a KubeletConfiguration.
 /// </summary>
 internal static partial class KubeletFiles
 {
-    /// <summary>The systemd drop-in. The empty <c>ExecStart=</c> discards the command line of kubeadm's, which sorts before it.</summary>
+    /// <summary>
+    /// Returns the systemd drop-in. The empty <c>ExecStart=</c> clears the command line set by kubeadm's drop-in, which sorts earlier.
+    /// </summary>
     public static string DropIn(KubeletOptions options, KubeletSettings settings)
         => $"""
             [Service]
@@ -18,22 +20,22 @@ internal static partial class KubeletFiles
 
             """.ReplaceLineEndings("\n");
 
-    /// <summary>The kubelet's arguments in the page's order.</summary>
+    /// <summary>Returns the kubelet's arguments in the order of the kubeadm guide.</summary>
     public static IReadOnlyList<string> Arguments(KubeletOptions options, KubeletSettings settings)
         => settings.HasConfigFile ? ["--config=" + options.ConfigPath] : [.. Flags(options, settings)];
 
-    /// <summary>The argument that proves the drop-in is in force.</summary>
+    /// <summary>Returns the kubelet argument that shows that the drop-in is in effect.</summary>
     public static string IdentifyingArgument(KubeletOptions options, KubeletSettings settings)
         => Arguments(options, settings).First(a => !a.StartsWith("--address", StringComparison.Ordinal));
 
     public static string Configuration(KubeletOptions options, KubeletSettings settings) => KubeletConfiguration.Write(options, settings);
 
-    /// <summary>What a file that somebody wrote sets, and the new ones do not.</summary>
-    /// <param name="old">A drop-in or a KubeletConfiguration.</param>
-    /// <returns>Names of flags, directives and fields, never their values: these may be secrets.</returns>
+    /// <summary>Returns the settings in an existing file that the generated files do not have.</summary>
+    /// <param name="old">The text of an existing drop-in or KubeletConfiguration.</param>
+    /// <returns>The names of flags, directives and fields. Values are never returned, because they may be secrets.</returns>
     public static IEnumerable<string> Lost(string old, KubeletOptions options, KubeletSettings settings)
     {
-        // A flag and the field that took its place differ in spelling only, but for these.
+        // A flag and the field that replaced it differ only in hyphens and case, except for the flags listed below.
         static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
         string desired = DropIn(options, settings) + Configuration(options, settings);
         string[] known = ["config", "podmanifestpath", "allowprivileged", "containerruntime", .. Names(desired).Select(Plain)];
@@ -52,7 +54,7 @@ internal static partial class KubeletFiles
             yield return "--allow-privileged=true";
         }
 
-        // The first page says nothing of the driver: the kubelet's default is cgroupfs.
+        // The earliest kubeadm guide does not set the cgroup driver. The kubelet's default is cgroupfs.
         if (!isFirst || settings.CgroupDriver != "cgroupfs")
         {
             yield return "--cgroup-driver=" + settings.CgroupDriver;
@@ -79,7 +81,7 @@ internal static partial class KubeletFiles
             : escaped;
     }
 
-    // --flag, Directive= and field: of lines that are no comments.
+    // Matches --flag, Directive= and field: names, except in comment lines.
     [GeneratedRegex(
         @"(?<=^(?![ \t]*[#;]).*[\s""'=])--[a-z][a-z0-9-]*|^[A-Z][A-Za-z]*(?=[ \t]*=)|^[a-z][A-Za-z0-9]*(?=[ \t]*:(\s|\z))",
         RegexOptions.CultureInvariant | RegexOptions.Multiline)]

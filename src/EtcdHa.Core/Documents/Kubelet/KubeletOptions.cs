@@ -1,15 +1,17 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>Where the kubelet's files go and what was asked for; the defaults are the page's but for the configuration's path.</summary>
-/// <param name="ManifestDirectory">The folder of static pod manifests the kubelet watches. It runs every file it finds there.</param>
-/// <param name="ConfigPath">
-/// The KubeletConfiguration file. The page puts it into kubelet.service.d as kubelet.conf, where systemd reads it as one more drop-in and
-/// complains about each line; so the default lies elsewhere. <see cref="GuideConfigPath"/> is the page's.
-/// </param>
+/// <summary>
+/// The paths of the kubelet's files and the requested settings. The defaults follow the kubeadm guide, except for the path of the
+/// configuration file.
+/// </summary>
+/// <param name="ManifestDirectory">The static pod manifest folder that the kubelet watches. The kubelet runs every file in it.</param>
+/// <param name="ConfigPath">The KubeletConfiguration file. The kubeadm guide uses kubelet.service.d/kubelet.conf
+/// (<see cref="GuideConfigPath"/>). systemd reads that file as another drop-in and warns about every line, so the default is a different
+/// path.</param>
 /// <param name="DropInPath">The systemd drop-in; its name must sort after kubeadm's <c>10-kubeadm.conf</c>.</param>
-/// <param name="CgroupDriver">cgroup driver, <c>systemd</c> or <c>cgroupfs</c>; null: the container runtime's.</param>
-/// <param name="ContainerRuntimeEndpoint">The container runtime's socket, <c>unix://…</c>; null: the one that is found.</param>
-/// <param name="Setting">Further fields of the KubeletConfiguration, a JSON object; null: none.</param>
+/// <param name="CgroupDriver">The cgroup driver, <c>systemd</c> or <c>cgroupfs</c>, or null to use the container runtime's driver.</param>
+/// <param name="ContainerRuntimeEndpoint">The container runtime's socket, <c>unix://…</c>, or null to detect it.</param>
+/// <param name="Setting">Additional KubeletConfiguration fields as a JSON object, or null.</param>
 internal sealed record KubeletOptions(
     string ManifestDirectory = EtcdTopology.DefaultManifestDirectory,
     string ConfigPath = KubeletOptions.DefaultConfigPath,
@@ -21,13 +23,13 @@ internal sealed record KubeletOptions(
 {
     public const string DefaultConfigPath = "/etc/kubernetes/kubelet-etcd.yaml";
 
-    /// <summary>The configuration's path on the documented page.</summary>
+    /// <summary>The path of the KubeletConfiguration in the kubeadm guide.</summary>
     public const string GuideConfigPath = "/etc/systemd/system/kubelet.service.d/kubelet.conf";
 
-    /// <summary>The drop-in's path on the documented page.</summary>
+    /// <summary>The path of the drop-in in the kubeadm guide.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";
 
-    /// <summary>The options of a member's host: the member's own, then the topology's, then the defaults.</summary>
+    /// <summary>Returns the options for a member's host. Member settings override topology settings, which override the defaults.</summary>
     public static KubeletOptions Of(EtcdTopology topology, EtcdMember member)
     {
         (EtcdKubeletOptions own, EtcdKubeletOptions shared) = (member.Kubelet, topology.Kubelet);

@@ -3,29 +3,31 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>The minor version of a kubelet, and what the documented page and the kubelet's flags were then.</summary>
+/// <summary>A kubelet minor version, and the versions in which the kubeadm guide or the kubelet's flags changed.</summary>
 internal readonly partial record struct KubeletRelease(int Major, int Minor) : IComparable<KubeletRelease>
 {
-    /// <summary><c>--allow-privileged</c> is gone.</summary>
+    /// <summary>The version that removed <c>--allow-privileged</c>.</summary>
     public static KubeletRelease WithoutAllowPrivileged { get; } = new(1, 15);
 
-    /// <summary>The page names the runtime's endpoint.</summary>
+    /// <summary>The first version whose kubeadm guide sets the container runtime endpoint.</summary>
     public static KubeletRelease GuideWithEndpoint { get; } = new(1, 23);
 
-    /// <summary>dockershim is gone: Docker needs cri-dockerd.</summary>
+    /// <summary>The version that removed dockershim. From this version on, Docker needs cri-dockerd.</summary>
     public static KubeletRelease WithoutDockershim { get; } = new(1, 24);
 
-    /// <summary><c>--container-runtime</c> is gone, and the configuration file has <c>containerRuntimeEndpoint</c>.</summary>
+    /// <summary>
+    /// The version that removed <c>--container-runtime</c> and added <c>containerRuntimeEndpoint</c> to the configuration file.
+    /// </summary>
     public static KubeletRelease WithoutContainerRuntime { get; } = new(1, 27);
 
-    /// <summary>The cgroup driver comes from the runtime, where that tells it (KubeletCgroupDriverFromCRI is GA).</summary>
+    /// <summary>The first version that uses the cgroup driver reported by the runtime (KubeletCgroupDriverFromCRI is GA).</summary>
     public static KubeletRelease WithDriverFromRuntime { get; } = new(1, 34);
 
-    /// <summary>It ends on a host with cgroup v1, unless <c>failCgroupV1</c> is off.</summary>
+    /// <summary>The first version in which the kubelet exits on a cgroup v1 host, unless <c>failCgroupV1</c> is false.</summary>
     public static KubeletRelease WithoutCgroupV1 { get; } = new(1, 35);
 
-    /// <summary>Reads <c>v1.33.13</c>; what a distribution adds, as in <c>v1.27.3-gke.100</c>, is passed over.</summary>
-    /// <returns>The minor version; null when the text does not start with one.</returns>
+    /// <summary>Parses a version such as <c>v1.33.13</c>. A vendor suffix, as in <c>v1.27.3-gke.100</c>, is ignored.</summary>
+    /// <returns>The minor version, or null if the text does not start with a version.</returns>
     public static KubeletRelease? Read(string? text)
     {
         Match match = Form().Match(text ?? "");
@@ -46,7 +48,7 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     public static bool operator <=(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) <= 0;
     public static bool operator >=(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) >= 0;
 
-    /// <summary><c>1.33</c>.</summary>
+    /// <summary>Returns the major and minor version, such as <c>1.33</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");
 
     [GeneratedRegex(@"\Av?([0-9]{1,5})\.([0-9]{1,5})(?![0-9])", RegexOptions.CultureInvariant)]

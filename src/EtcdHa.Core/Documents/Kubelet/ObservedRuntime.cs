@@ -1,20 +1,21 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>A container runtime whose socket was found on a host.</summary>
-/// <param name="CgroupDriver"><c>systemd</c> or <c>cgroupfs</c>; null when it could not be told.</param>
-/// <param name="ServesCri">False for a containerd whose CRI plugin is disabled, as Docker's packages leave it, or does not load.</param>
+/// <param name="CgroupDriver"><c>systemd</c> or <c>cgroupfs</c>, or null if the driver is unknown.</param>
+/// <param name="ServesCri">Whether the runtime provides the CRI. False if containerd's CRI plugin fails to load or is disabled, which is
+/// the default in Docker's packages.</param>
 internal sealed record ObservedRuntime(
     EtcdContainerRuntime Runtime, string Socket, string? CgroupDriver, Version? Version = null, bool ServesCri = true)
 {
     public string Endpoint => "unix://" + Socket;
 
-    /// <summary>True when it tells the kubelet its cgroup driver by the CRI (containerd 2.0).</summary>
+    /// <summary>Whether the runtime reports its cgroup driver to the kubelet through the CRI (containerd 2.0 and later).</summary>
     public bool ReportsDriver => Runtime == EtcdContainerRuntime.Containerd && Version?.Major >= 2;
 
-    /// <summary>True when the CRI plugin does not load for its flag <c>systemd_cgroup</c> (containerd/containerd#4574).</summary>
+    /// <summary>Whether the CRI plugin fails to load because <c>systemd_cgroup</c> is set (containerd/containerd#4574).</summary>
     public bool HasRefusedFlag { get; init; }
 
-    /// <summary>The image every pod begins with, <c>pause</c>; null when it could not be told.</summary>
+    /// <summary>The pod sandbox (<c>pause</c>) image, or null if it is unknown.</summary>
     public string? SandboxImage { get; init; }
 
     /// <inheritdoc cref="ContainerdConfig.RegistryConfigPath"/>
@@ -23,17 +24,17 @@ internal sealed record ObservedRuntime(
     /// <inheritdoc cref="ContainerdConfig.InlineMirrors"/>
     public string? InlineMirrors { get; init; }
 
-    /// <summary>What names the sandbox image, and where.</summary>
+    /// <summary>The name and location of the setting that selects the sandbox image.</summary>
     public string SandboxSetting => Runtime switch
     {
-        EtcdContainerRuntime.Containerd when Version?.Major >= 2 => "sandbox of pinned_images in /etc/containerd/config.toml",
+        EtcdContainerRuntime.Containerd when Version?.Major >= 2 => "pinned_images.sandbox in /etc/containerd/config.toml",
         EtcdContainerRuntime.Containerd => "sandbox_image in /etc/containerd/config.toml",
         EtcdContainerRuntime.CriO => "pause_image in /etc/crio/crio.conf",
         EtcdContainerRuntime.CriDockerd => "--pod-infra-container-image of cri-dockerd",
         _ => "--pod-infra-container-image of the kubelet",
     };
 
-    /// <summary>The file that sets the runtime's cgroup driver, and how.</summary>
+    /// <summary>The file and setting that select the runtime's cgroup driver.</summary>
     public string DriverSetting => Runtime switch
     {
         EtcdContainerRuntime.Containerd => "/etc/containerd/config.toml (SystemdCgroup)",
@@ -41,10 +42,10 @@ internal sealed record ObservedRuntime(
         _ => "/etc/docker/daemon.json (exec-opts native.cgroupdriver)",
     };
 
-    /// <summary>Whether an endpoint or path is this socket; <c>/var/run</c> is <c>/run</c>.</summary>
+    /// <summary>Checks whether an endpoint or path refers to this socket. <c>/var/run</c> is treated as <c>/run</c>.</summary>
     public bool IsAt(string endpoint) => Canonical(endpoint) == Canonical(Socket);
 
-    /// <summary><c>Containerd (unix:///run/containerd/containerd.sock)</c>.</summary>
+    /// <summary>Returns the runtime and its endpoint, such as <c>Containerd (unix:///run/containerd/containerd.sock)</c>.</summary>
     public override string ToString() => $"{Runtime} ({Endpoint})";
 
     private static string Canonical(string endpoint)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>Reads what a host told of its container runtimes. What cannot be read is not known, never an error.</summary>
+/// <summary>Parses the facts that a host reported about its container runtimes. An unparsable value is unknown, never an error.</summary>
 internal static partial class RuntimeFacts
 {
     private const string Systemd = "systemd";
@@ -10,8 +10,8 @@ internal static partial class RuntimeFacts
     private static readonly Version WithNewRuntimes = new(1, 3);
     private static readonly Version Second = new(2, 0);
 
-    /// <summary>The runtimes whose sockets are there, in the order they were told.</summary>
-    /// <param name="facts">Lines of a name, <c>|</c> and a value; others are passed over.</param>
+    /// <summary>Returns the runtimes whose sockets exist, in the order that the host reported them.</summary>
+    /// <param name="facts">Lines in the format <c>name|value</c>. Other lines are ignored.</param>
     public static IReadOnlyList<ObservedRuntime> Read(string facts)
     {
         ILookup<string, string> values = facts.Split('\n')
@@ -41,21 +41,21 @@ internal static partial class RuntimeFacts
         var written = ContainerdConfig.Read(values["containerd-config"]);
         ContainerdConfig? config = values.Contains("containerd-dump") ? ContainerdConfig.Read(values["containerd-dump"]) : written;
 
-        // Without the program and its configuration there is no telling whose socket it is.
+        // Without the containerd binary or its configuration, the process behind the socket cannot be identified.
         if (config is null || !(values.Contains("containerd-config") || values.Contains("containerd-version")))
         {
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
         }
 
-        // The plugin's own flag was for the first type of runtimes, the default before containerd 1.3. With another type the plugin does
-        // not load; containerd 2 does not know the flag.
+        // The plugin's systemd_cgroup flag applies to the v1 runtime type, which was the default before containerd 1.3. With any other
+        // runtime type, the flag prevents the plugin from loading. containerd 2 ignores the flag.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
         bool isFirstType = config.RuntimeType is { } type
             ? type == "io.containerd.runtime.v1.linux"
             : version is null ? config.Version == 1 : version < WithNewRuntimes;
         bool isRefused = hasFlag && !isFirstType;
 
-        // Before containerd 1.5 its dump leaves the options of runtimes out.
+        // Before containerd 1.5, "containerd config dump" omits the runtime options.
         bool isSystemd = hasFlag || (config.SystemdCgroup ?? written?.SystemdCgroup) is true;
         string driver = isSystemd ? Systemd : Cgroupfs;
         return new(EtcdContainerRuntime.Containerd, socket, driver, version, !config.IsDisabled && !isRefused)
@@ -67,14 +67,14 @@ internal static partial class RuntimeFacts
         };
     }
 
-    // The last one counts: crio.conf first, then crio.conf.d in the order of names.
+    // The last value wins. CRI-O reads crio.conf first, then the files in crio.conf.d sorted by name.
     private static string? CrioSetting(string name, ILookup<string, string> values)
         => values["crio-config"].Select(l => CrioLine().Match(l)).LastOrDefault(m => m.Groups[1].Value == name)?.Groups[2].Value;
 
     private static string? SandboxOf(string program, ILookup<string, string> values)
         => values[program + "-sandbox"].LastOrDefault(v => v.Length > 0);
 
-    // The default depends on Docker's version and on the cgroups of the host, so without an answer it is not known.
+    // Docker's default driver depends on its version and the host's cgroups, so the driver is unknown unless Docker reports it.
     private static string? DockerDriver(ILookup<string, string> values)
         => Known(values["docker-driver"].LastOrDefault(v => v.Length > 0)?.Trim());
 

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Names people know for the object identifiers that turn up where kubeadm's algorithms were expected.</summary>
+/// <summary>Readable names for the object identifiers of common algorithms that kubeadm does not use.</summary>
 internal static class AlgorithmNames
 {
     public static string Of(string oid) => oid switch

@@ -6,6 +6,8 @@ internal sealed record AlternativeName(string Kind, string Value)
     public const string Dns = "DNS";
     public const string IP = "IP";
 
-    /// <summary><c>DNS infra0</c>: an address can also stand there as a DNS name, so the kind is said.</summary>
+    /// <summary>
+    /// Returns the kind and value, such as <c>DNS infra0</c>. The kind matters because a DNS SAN can contain an IP address.
+    /// </summary>
     public override string ToString() => $"{Kind} {Value}";
 }

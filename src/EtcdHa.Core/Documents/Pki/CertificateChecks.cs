@@ -4,17 +4,21 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Judges certificates more strictly than kubeadm, which reuses a file without looking at its key and its SANs, and a CA without
-/// looking whether it is one.</summary>
-/// <remarks>Each row of a leaf's and a CA's findings names the function of Go's crypto/x509 (1.24) by which etcd refuses the same, or is
-/// "ours". Path lengths have no row: the CA signs the leaves itself, and <c>isValid</c> counts only what stands between.</remarks>
+/// <summary>
+/// Validates certificates more strictly than kubeadm does. kubeadm reuses a certificate without checking its key and SANs, and reuses a CA
+/// certificate without checking that it is a CA.
+/// </summary>
+/// <remarks>
+/// The comment on each leaf and CA check names the function in Go's crypto/x509 (1.24) that makes etcd reject the same problem, or says
+/// "EtcdHa only". Path length is not checked: the CA signs leaf certificates directly, and <c>isValid</c> counts only intermediates.
+/// </remarks>
 internal static class CertificateChecks
 {
-    /// <summary>Everything that is wrong with a leaf certificate, in words; empty when it is right.</summary>
-    /// <param name="key">Its private key's public half; null when the key is missing.</param>
-    /// <param name="authorityPem">The CA's file. Any of its certificates may have signed: a bundle of an old and a new CA is how a CA is
-    /// rotated.</param>
-    /// <param name="expected">The key algorithm wanted; null: any RSA or ECDSA key.</param>
+    /// <summary>Returns a description of each problem with a leaf certificate. The list is empty if the certificate is valid.</summary>
+    /// <param name="key">The public part of the certificate's private key, or null if the key is missing.</param>
+    /// <param name="authorityPem">The content of the CA file. Any certificate in it may be the signer, because CA rotation uses a bundle of
+    /// the old CA and the new CA.</param>
+    /// <param name="expected">The desired key algorithm, or null to accept any RSA or ECDSA key.</param>
     public static IReadOnlyList<string> CheckLeaf(
         string certificatePem,
         CertificateKey? key,
@@ -31,26 +35,29 @@ internal static class CertificateChecks
         string?[] findings =
         [
             WrongTime(certificate, now), // isValid: Expired
-            certificate.Extensions.IsCa ? "it is a certificate authority, not a leaf" : null, // ours
+            certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null, // EtcdHa only
             WhyNotSignedBy(certificate, authorityPem), // CheckSignatureFrom, checkSignature; checkNameConstraints
             WrongKey(certificate, key), // X509KeyPair, of crypto/tls
-            WrongAlgorithm(certificate, expected), // parsePublicKey for curves; the rest is ours
+            WrongAlgorithm(certificate, expected), // parsePublicKey for curves; otherwise EtcdHa only
             UnknownToEtcd(certificate.Extensions), // processExtensions; isValid: UnhandledCriticalExtension
-            // ours
+            // EtcdHa only
             certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false), // VerifyHostname; checkChainForKeyUsage
         ];
         return [.. findings.OfType<string>()];
     }
 
-    /// <summary>What a right leaf has more than it must, in words: signers add names and usages of their own, and etcd does not
-    /// mind.</summary>
+    /// <summary>
+    /// Describes the extra SANs and usages in a valid leaf certificate. External signers often add their own, and etcd accepts them.
+    /// </summary>
     public static IEnumerable<string> Surplus(string certificatePem, CertificateProfile profile)
         => CertificateDocument.TryRead(certificatePem, out _) is { } certificate
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
-    /// <summary>Everything that is wrong with a certificate request, in words; empty when it is right. Stricter than with a certificate: a
-    /// request for another version's organization would still be signed.</summary>
+    /// <summary>
+    /// Returns a description of each problem with a certificate request. The list is empty if the request is valid. This is stricter than
+    /// the certificate check, because a CA would sign even a request with the organization of another Kubernetes version.
+    /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
         if (CertificateRequestDocument.TryRead(requestPem, out string? problem) is not { } request)
@@ -62,7 +69,7 @@ internal static class CertificateChecks
         byte[] subject = DistinguishedName.Of(profile);
         string?[] findings =
         [
-            request.BelongsTo(key.PublicKeyInfo) ? null : "the request was made with another key",
+            request.BelongsTo(key.PublicKeyInfo) ? null : "the request was created with a different key",
             request.SubjectName.AsSpan().SequenceEqual(subject) ? null
                 : $"subject is '{request.Subject}', not '{new X500DistinguishedName(subject).Name}'",
             .. ProfileComparison.Differences(request.Extensions, profile, isStrict: true),
@@ -72,8 +79,8 @@ internal static class CertificateChecks
         return [.. findings.OfType<string>()];
     }
 
-    /// <summary>Everything that is wrong with a CA; empty when it is right.</summary>
-    /// <param name="key">Its private key's public half; null for a CA whose key is kept elsewhere.</param>
+    /// <summary>Returns the problems with a CA. The list is empty if the CA is valid.</summary>
+    /// <param name="key">The public part of the CA's private key, or null for an external CA whose key is not available.</param>
     public static IReadOnlyList<CertificateFinding> CheckCa(string certificatePem, CertificateKey? key, DateTimeOffset now)
     {
         if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
@@ -81,7 +88,7 @@ internal static class CertificateChecks
             return [new CertificateFinding(EtcdError.CertificateUnreadable, problem!)];
         }
 
-        // Go asks each certificate of a chain whether it allows the use, also the last one.
+        // Go checks the extended key usage of every certificate in a chain, including the root.
         ExtensionValues extensions = certificate.Extensions;
         IReadOnlyList<string> uses = extensions.ExtendedKeyUsages;
         bool allowsUse = uses.Count == 0 || uses.Contains(Oids.AnyExtendedKeyUsage)
@@ -89,21 +96,21 @@ internal static class CertificateChecks
         CertificateFinding?[] findings =
         [
             // CheckSignatureFrom: ConstraintViolationError
-            !extensions.IsCa ? new(EtcdError.CertificateNotCA, "it is not a certificate authority")
+            !extensions.IsCa ? new(EtcdError.CertificateNotCA, "the certificate is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
-                    ? new(EtcdError.CertificateNotCA, "its key usage does not allow it to sign certificates")
+                    ? new(EtcdError.CertificateNotCA, "the key usage does not allow signing certificates")
                 : null,
             // checkChainForKeyUsage
-            allowsUse ? null : new(EtcdError.CertificateNotCA, "its extended key usage does not allow serverAuth and clientAuth"),
+            allowsUse ? null : new(EtcdError.CertificateNotCA, "the extended key usage does not allow serverAuth and clientAuth"),
             // processExtensions; isValid: UnhandledCriticalExtension
             UnknownToEtcd(extensions) is { } unknown ? new(EtcdError.CertificateNotCA, unknown) : null,
-            // ParseCertificate, as etcd's tlsutil.NewCertPool calls it
+            // ParseCertificate, called by etcd's tlsutil.NewCertPool
             .. CertificateDocument.ReadAll(certificatePem).Select(UnreadableBeside),
-            // parsePublicKey for curves; the rest is ours
+            // parsePublicKey for curves; otherwise EtcdHa only
             certificate.IsForeign || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
-            // ours: etcd never reads a CA's key
+            // EtcdHa only: etcd never reads a CA's key
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.IsForeign || certificate.BelongsTo(key.PublicKeyInfo) ? null
@@ -116,24 +123,29 @@ internal static class CertificateChecks
         return [.. findings.OfType<CertificateFinding>()];
     }
 
-    /// <summary>What to know before leaves are made with a CA that is right as such, in words. kubeadm makes leaves that outlive their CA
-    /// (with a warning at most); they stop working when the CA ends.</summary>
+    /// <summary>
+    /// Returns warnings to show before a valid CA issues leaf certificates. kubeadm issues certificates that outlive their CA, with at most
+    /// a warning. Those certificates stop working when the CA expires.
+    /// </summary>
     public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
         => now + leafValidity > ca.NotAfter
-            ? [$"The certificate authority {ca.Path} ends {Time(ca.NotAfter)}, before the certificates it signs now "
-                + $"({Time(now + leafValidity)}); they stop working with it."]
+            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, before the certificates that it signs now "
+                + $"({Time(now + leafValidity)}). The certificates stop working when the CA expires."]
             : [];
 
     public static bool IsKeyOf(string certificatePem, CertificateKey key)
         => key.PublicKeyInfo is { } info && CertificateDocument.TryRead(certificatePem, out _)?.BelongsTo(info) == true;
 
-    /// <summary>End of validity of a file's first certificate; null when it is none.</summary>
+    /// <summary>Returns the expiration time of the first certificate in a file, or null if that certificate cannot be read.</summary>
     public static DateTimeOffset? NotAfterOf(string certificatePem) => CertificateDocument.TryRead(certificatePem, out _)?.NotAfter;
 
     internal static string Time(DateTimeOffset time)
         => time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
-    /// <summary>Why leaves of these profiles would be refused although the CA signed them, in words; null when they would not.</summary>
+    /// <summary>
+    /// Returns the reason why certificates with these profiles would be rejected even if the CA signed them, or null if they would be
+    /// accepted.
+    /// </summary>
     public static string? WhyNotToSign(string authorityPem, IEnumerable<CertificateProfile> profiles)
         => CertificateDocument.TryRead(authorityPem, out _) is { } ca
             ? Forbidden(ca, profiles.SelectMany(p => p.AlternativeNames)) : null;
@@ -147,21 +159,23 @@ internal static class CertificateChecks
     }
 
     private static string? UnknownToEtcd(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
-        : $"etcd does not take its critical extension {string.Join(", ", extensions.UnknownCritical)}";
+        : $"etcd does not support the critical extension {string.Join(", ", extensions.UnknownCritical)}";
 
-    // etcd gives up a whole file for one certificate that it cannot read.
+    // etcd rejects the entire file if it cannot parse one of the certificates.
     private static CertificateFinding? UnreadableBeside(CertificateDocument? certificate, int index)
         => index == 0 || certificate is { UnknownCurve: null } ? null
-            : new(EtcdError.CertificateUnreadable, $"etcd cannot read the file's certificate {index + 1}, which "
+            : new(EtcdError.CertificateUnreadable, $"etcd cannot read certificate {index + 1} in the file, which "
                 + (certificate is null ? "is damaged" : $"has a key on {certificate.UnknownCurve}"));
 
     // Both bounds are inclusive, as in Go.
     private static string? WrongTime(CertificateDocument certificate, DateTimeOffset now)
-        => now > certificate.NotAfter ? $"expired since {Time(certificate.NotAfter)}"
+        => now > certificate.NotAfter ? $"expired on {Time(certificate.NotAfter)}"
             : now < certificate.NotBefore ? $"not valid before {Time(certificate.NotBefore)}"
             : null;
 
-    /// <summary>Why none of the certificates of a CA's file signed one, in words; null when one did.</summary>
+    /// <summary>
+    /// Returns the reason why no CA in the CA file is a valid signer of the certificate, or null if there is a valid signer.
+    /// </summary>
     internal static string? WhyNotSignedBy(CertificateDocument certificate, string authorityPem)
     {
         string? first = null;
@@ -177,7 +191,7 @@ internal static class CertificateChecks
             first ??= reason;
         }
 
-        return first ?? "the CA's file has no certificate in PEM form";
+        return first ?? "the CA file contains no certificate in PEM format";
     }
 
     private static string? WrongKey(CertificateDocument certificate, CertificateKey? key)
@@ -188,7 +202,7 @@ internal static class CertificateChecks
     private static string? WrongAlgorithm(CertificateDocument certificate, EtcdKeyAlgorithm? expected)
         => expected is { } desired
             ? certificate.KeyAlgorithm == desired ? null
-                : $"key algorithm is {certificate.KeyAlgorithmName}, the topology asks for {desired.KubeadmName()}"
+                : $"key algorithm is {certificate.KeyAlgorithmName}, but the topology specifies {desired.KubeadmName()}"
             : certificate.IsForeign || certificate.IsWeak ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
             : null;
 }

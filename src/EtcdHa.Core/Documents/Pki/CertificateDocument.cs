@@ -5,12 +5,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>What a certificate says, read once; holds no native handle.</summary>
+/// <summary>A parsed certificate. It holds no native handle.</summary>
 internal sealed class CertificateDocument
 {
     private const int MostRemembered = 64;
 
-    // By their SHA-256: OpenSSL 3 takes a millisecond for each, and the CA's is read for every leaf that is made or checked.
+    // Cache keyed by SHA-256. OpenSSL 3 needs 1 ms to parse a certificate, and the CA is read for every leaf that is issued or checked.
     private static readonly ConcurrentDictionary<string, CertificateDocument?> Remembered = new(StringComparer.Ordinal);
 
     private readonly byte[] _signedPart;
@@ -46,13 +46,13 @@ internal sealed class CertificateDocument
     /// <summary>SHA-256 of the DER in lower-case hex.</summary>
     public string Sha256 { get; }
 
-    /// <summary>The subject, DER.</summary>
+    /// <summary>The DER-encoded subject.</summary>
     public byte[] SubjectName { get; }
 
     public string Subject { get; }
     public string? CommonName { get; }
 
-    /// <summary>The issuer, DER.</summary>
+    /// <summary>The DER-encoded issuer.</summary>
     public byte[] IssuerName { get; }
 
     public string Issuer { get; }
@@ -60,37 +60,37 @@ internal sealed class CertificateDocument
     public DateTimeOffset NotBefore { get; }
     public DateTimeOffset NotAfter { get; }
 
-    /// <summary>Null when it is none that kubeadm makes.</summary>
+    /// <summary>The key algorithm, or null if kubeadm does not generate keys of this type.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; }
 
     public string KeyAlgorithmName { get; }
 
-    /// <summary>The key's curve where Go has none such and cannot read the certificate at all; else null.</summary>
+    /// <summary>The key's curve if Go does not support it and therefore cannot parse the certificate. Otherwise null.</summary>
     public string? UnknownCurve { get; }
 
-    /// <summary>Whether the key is neither RSA nor ECDSA on a curve that Go has: kubeadm and etcd cannot use it.</summary>
+    /// <summary>Whether kubeadm and etcd cannot use the key, because it is neither RSA nor ECDSA on a curve that Go supports.</summary>
     public bool IsForeign => _publicKeyInfo is null;
 
-    /// <summary>An RSA key shorter than 2048 bits.</summary>
+    /// <summary>Whether the key is an RSA key shorter than 2048 bits.</summary>
     public bool IsWeak { get; }
 
     public ExtensionValues Extensions { get; }
 
     public byte[]? SubjectKeyIdentifier => Extensions.SubjectKeyIdentifier;
 
-    /// <summary>Reads the first certificate of a PEM text, as kubeadm does. Null, with the reason in words, when there is none.</summary>
+    /// <summary>Reads the first certificate in PEM text, as kubeadm does. On failure, returns null and describes the problem.</summary>
     public static CertificateDocument? TryRead(string pem, out string? problem)
     {
         IReadOnlyList<CertificateDocument?> all = ReadAll(pem);
-        problem = all.Count == 0 ? "no certificate in PEM form" + Beside(pem) : all[0] is null ? "the certificate is damaged" : null;
+        problem = all.Count == 0 ? "no certificate in PEM format" + Beside(pem) : all[0] is null ? "the certificate is damaged" : null;
         return all.Count == 0 ? null : all[0];
     }
 
-    // Such as a request, a key, or openssl's TRUSTED CERTIFICATE.
+    // Names the PEM block that was found instead, such as a request, a key, or OpenSSL's TRUSTED CERTIFICATE.
     private static string Beside(ReadOnlySpan<char> pem)
-        => PemEncoding.TryFind(pem, out PemFields block) ? $", but {pem[block.Label]}" : "";
+        => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 
-    /// <summary>Reads every certificate of a PEM text; null stands for one that is damaged.</summary>
+    /// <summary>Reads every certificate in PEM text. A damaged certificate is returned as null.</summary>
     public static IReadOnlyList<CertificateDocument?> ReadAll(string pem) => [.. Pem.Certificates(pem).Select(Read)];
 
     private static CertificateDocument? Read(byte[] der)
@@ -107,7 +107,7 @@ internal sealed class CertificateDocument
     {
         try
         {
-            // X509Certificate2 would also take a PKCS#12 or PKCS#7 container, whose first element is no sequence.
+            // X509Certificate2 also accepts PKCS#12 and PKCS#7 containers. Reject them: their first element is not a sequence.
             if (!new AsnReader(der, AsnEncodingRules.DER).ReadSequence().PeekTag().HasSameClassAndValue(Asn1Tag.Sequence))
             {
                 return null;
@@ -124,7 +124,10 @@ internal sealed class CertificateDocument
 
     public bool BelongsTo(ReadOnlySpan<byte> publicKeyInfo) => _publicKeyInfo is not null && publicKeyInfo.SequenceEqual(_publicKeyInfo);
 
-    /// <summary>Why this certificate is not signed by a CA, in words; null when it is. Looks at name and signature, not at times.</summary>
+    /// <summary>
+    /// Returns the reason why the CA is not this certificate's signer, or null if it is. Checks the issuer name and the signature, but not
+    /// the validity period.
+    /// </summary>
     public string? WhyNotSignedBy(CertificateDocument ca)
     {
         if (!IssuerName.AsSpan().SequenceEqual(ca.SubjectName))
@@ -137,7 +140,7 @@ internal sealed class CertificateDocument
             : SignatureAlgorithms.Verify(key, _signatureAlgorithm, _signedPart, _signature) switch
             {
                 true => null,
-                false => $"signed by another CA that is also called '{ca.Subject}'",
+                false => $"signed by another CA with the same name, '{ca.Subject}'",
                 null => $"signature algorithm {AlgorithmNames.Of(_signatureAlgorithm)} is not accepted by etcd",
             };
     }
@@ -177,7 +180,7 @@ internal sealed class CertificateDocument
         }
         catch (CryptographicException)
         {
-            // A curve the platform does not know.
+            // The platform does not support the key's curve.
             return null;
         }
     }

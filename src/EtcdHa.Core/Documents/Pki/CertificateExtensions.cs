@@ -3,12 +3,15 @@ using System.Net;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Writes X.509 extensions in DER as Go's crypto/x509 does; .NET's own differ (the BIT STRING of the key usage, basic
-/// constraints).</summary>
+/// <summary>
+/// Writes X.509 extensions in DER as Go's crypto/x509 does. .NET encodes the key usage BIT STRING and the basic constraints differently.
+/// </summary>
 internal static class CertificateExtensions
 {
-    /// <summary>digitalSignature and keyEncipherment, also for EC keys: kubeadm makes no difference. For a CA keyCertSign too, no
-    /// cRLSign.</summary>
+    /// <summary>
+    /// Writes the key usages digitalSignature and keyEncipherment. Like kubeadm, it uses both for EC keys too. A CA also gets keyCertSign,
+    /// but not cRLSign.
+    /// </summary>
     public static void WriteKeyUsage(AsnWriter writer, bool isAuthority)
     {
         AsnWriter value = new(AsnEncodingRules.DER);
@@ -16,7 +19,7 @@ internal static class CertificateExtensions
         Write(writer, Oids.KeyUsage, critical: true, value);
     }
 
-    /// <summary>Left out when the profile names no usage.</summary>
+    /// <summary>Writes the extended key usage extension, unless the profile has no usages.</summary>
     public static void WriteExtendedKeyUsage(AsnWriter writer, CertificateProfile profile)
     {
         if (profile.ServerAuth || profile.ClientAuth)
@@ -55,7 +58,7 @@ internal static class CertificateExtensions
     public static void WriteAuthorityKeyIdentifier(AsnWriter writer, byte[] identifier)
         => WriteSequence(writer, Oids.AuthorityKeyIdentifier, critical: false, value => value.WriteOctetString(identifier, ContextTag(0)));
 
-    /// <summary>Left out when the profile has no SAN.</summary>
+    /// <summary>Writes the SAN extension, unless the profile has no SANs.</summary>
     public static void WriteSubjectAlternativeName(AsnWriter writer, CertificateProfile profile)
     {
         if (profile.DnsNames.Count + profile.IPAddresses.Count > 0)

@@ -3,14 +3,16 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Makes certificates that differ from kubeadm's only in what is random: key, serial number, signature. When validity begins
-/// follows the version's rules; it ends the time given plus the validity. Both lose their fraction of a second. Keys and serial numbers
-/// come from the operating system's cryptographic random source.</summary>
+/// <summary>
+/// Creates certificates that differ from kubeadm's only in the random parts: key, serial number and signature. NotBefore follows the rules
+/// of the kubeadm version. NotAfter is the specified time plus the validity period. Both are truncated to whole seconds. Keys and serial
+/// numbers come from the operating system's cryptographic random source.
+/// </summary>
 internal static class CertificateFactory
 {
-    /// <param name="validity">Time from <paramref name="now"/> to the end of validity; kubeadm's default is 87600 h.</param>
-    /// <param name="rules">What kubeadm of the version does; null: the newest.</param>
-    /// <param name="newKey">Gives its key; null: it is made here.</param>
+    /// <param name="validity">The time from <paramref name="now"/> until the CA expires. kubeadm's default is 87600 h.</param>
+    /// <param name="rules">The rules of the kubeadm version, or null for the newest version.</param>
+    /// <param name="newKey">Supplies the CA's key. If null, a new key is generated.</param>
     public static PemWithKey CreateCa(
         EtcdKeyAlgorithm algorithm, DateTimeOffset now, TimeSpan validity, KubeadmCertificateRules? rules = null,
         Func<EtcdKeyAlgorithm, PrivateKey>? newKey = null)
@@ -31,10 +33,10 @@ internal static class CertificateFactory
         return Issue(content, key, key);
     }
 
-    /// <summary>Makes a leaf certificate with a new key. The end of validity is not clamped to the CA's: kubeadm does not.</summary>
-    /// <param name="algorithm">Algorithm of its key; the signature's follows from the CA's key.</param>
-    /// <param name="validity">Time from <paramref name="now"/> to the end of validity; kubeadm's default is 8760 h.</param>
-    /// <param name="rules">What kubeadm of the version does; null: the newest.</param>
+    /// <summary>Creates a leaf certificate with a new key. As in kubeadm, the certificate may expire later than the CA.</summary>
+    /// <param name="algorithm">The algorithm of the new key. The signature algorithm depends on the CA's key.</param>
+    /// <param name="validity">The time from <paramref name="now"/> until the certificate expires. kubeadm's default is 8760 h.</param>
+    /// <param name="rules">The rules of the kubeadm version, or null for the newest version.</param>
     public static PemWithKey CreateLeaf(
         CertificateProfile profile,
         IssuingCa ca,
@@ -70,14 +72,14 @@ internal static class CertificateFactory
         return Issue(content, key, ca.Key);
     }
 
-    /// <summary>Makes a certificate request for a key, for a CA whose key is elsewhere.</summary>
+    /// <summary>Creates a certificate request that an external CA can sign.</summary>
     internal static PemWithKey CreateRequest(CertificateProfile profile, PrivateKey key)
         => new(profile, Pem.Write(Pem.CertificateRequest, CertificateRequestWriter.Write(profile, key)), key.ExportPem());
 
     private static PemWithKey Issue(CertificateWriter content, PrivateKey key, PrivateKey signer)
         => new(content.Profile, Pem.Write(Pem.Certificate, content.Write(signer)), key.ExportPem());
 
-    // kubeadm: uniform in [1, 2^63 - 1). Rejection leaves the distribution uniform; a second try is a 2^-62 event.
+    // As in kubeadm, the serial is uniform in [1, 2^63 - 1). Rejection sampling keeps it uniform. A retry has probability 2^-62.
     private static long NewSerialNumber()
     {
         Span<byte> bytes = stackalloc byte[8];

@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>What is known of the private key beside a certificate: its public half, or why it cannot be read. Holds nothing secret, so that
-/// a key is read, reduced to this and forgotten.</summary>
+/// <summary>
+/// The public part of a certificate's private key, or the reason why the key cannot be read. It contains no secret, so the private key can
+/// be discarded right after it is read.
+/// </summary>
 internal sealed class CertificateKey
 {
     private CertificateKey(byte[]? publicKeyInfo, string? problem)
@@ -10,13 +12,13 @@ internal sealed class CertificateKey
         Problem = problem;
     }
 
-    /// <summary>Stands for a key that was not looked at: whether it belongs to the certificate is judged elsewhere.</summary>
+    /// <summary>A placeholder for a key that was not inspected. Other code checks whether that key matches the certificate.</summary>
     public static CertificateKey NotInspected { get; } = new(null, null);
 
-    /// <summary>SubjectPublicKeyInfo, DER; null when the key cannot be read.</summary>
+    /// <summary>The DER-encoded SubjectPublicKeyInfo, or null if the key cannot be read.</summary>
     internal byte[]? PublicKeyInfo { get; }
 
-    /// <summary>Why the key cannot be read, in words; null when it can.</summary>
+    /// <summary>The reason why the key cannot be read, or null if the key is readable.</summary>
     public string? Problem { get; }
 
     /// <summary>Reads a private key file's bytes: the first PEM block of PKCS#1, SEC1 or PKCS#8, RSA or ECDSA, not encrypted.</summary>
@@ -26,8 +28,8 @@ internal sealed class CertificateKey
         return Of(key, problem);
     }
 
-    /// <summary>Takes the public half alone, as a host can tell it without showing its key.</summary>
-    /// <param name="publicKeyInfo">SubjectPublicKeyInfo, DER, as <c>openssl pkey -pubout -outform DER</c> prints it.</param>
+    /// <summary>Creates an instance from the public key alone, which a host can report without revealing its private key.</summary>
+    /// <param name="publicKeyInfo">The DER-encoded SubjectPublicKeyInfo, as printed by <c>openssl pkey -pubout -outform DER</c>.</param>
     public static CertificateKey FromPublicKeyInfo(ReadOnlySpan<byte> publicKeyInfo) => new(publicKeyInfo.ToArray(), null);
 
     internal static CertificateKey Of(PrivateKey? key, string? problem) => new(key?.PublicKeyInfo, problem);

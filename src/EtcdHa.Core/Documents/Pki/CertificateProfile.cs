@@ -2,7 +2,7 @@ using System.Net;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>What one of kubeadm's etcd certificates must say.</summary>
+/// <summary>The required subject, SANs and usages of one of kubeadm's etcd certificates.</summary>
 /// <param name="DnsNames">DNS SANs in kubeadm's order: since 1.19 sorted by code point, without duplicates.</param>
 /// <param name="IPAddresses">IP SANs in kubeadm's order, since 1.19 without duplicates; IPv4 never as a mapped IPv6 address.</param>
 internal sealed record CertificateProfile(
@@ -13,11 +13,13 @@ internal sealed record CertificateProfile(
     bool ServerAuth,
     bool ClientAuth)
 {
-    /// <summary>Organization of the subject, before the common name; null since Kubernetes 1.29 and in certificates that servers
-    /// show.</summary>
+    /// <summary>
+    /// The subject's organization, which precedes the common name. Null since Kubernetes 1.29, and always null in server and peer
+    /// certificates.
+    /// </summary>
     public string? Organization { get; init; }
 
-    /// <summary>All SANs.</summary>
+    /// <summary>The DNS SANs followed by the IP SANs.</summary>
     public IReadOnlyList<AlternativeName> AlternativeNames =>
     [
         .. DnsNames.Select(name => new AlternativeName(AlternativeName.Dns, name)),
@@ -34,6 +36,8 @@ internal sealed record CertificateProfile(
     /// <summary>The key file relative to the certificates directory, with <c>/</c>: <c>etcd/server.key</c>.</summary>
     public string KeyFile => Name + ".key";
 
-    /// <summary>The certificate request beside them on the workstation: <c>etcd/server.csr</c>. It does not go to a host.</summary>
+    /// <summary>
+    /// The certificate request file, such as <c>etcd/server.csr</c>. It stays on the workstation and is not copied to a host.
+    /// </summary>
     public string RequestFile => Name + ".csr";
 }

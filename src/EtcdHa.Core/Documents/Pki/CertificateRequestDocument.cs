@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>What a certificate request (PKCS#10) asks for, read once; its signature is right.</summary>
+/// <summary>A parsed certificate request (PKCS#10) with a verified signature.</summary>
 internal sealed class CertificateRequestDocument
 {
     private readonly byte[] _publicKeyInfo;
@@ -17,16 +17,16 @@ internal sealed class CertificateRequestDocument
         Extensions = ExtensionValues.Of(request.CertificateExtensions);
     }
 
-    /// <summary>The subject, DER.</summary>
+    /// <summary>The DER-encoded subject.</summary>
     public byte[] SubjectName { get; }
 
     public string Subject { get; }
     public ExtensionValues Extensions { get; }
 
-    /// <summary>Reads the first request of a PEM text. Null, with the reason in words, when there is none.</summary>
+    /// <summary>Reads the first certificate request in PEM text. On failure, returns null and describes the problem.</summary>
     public static CertificateRequestDocument? TryRead(string pem, out string? problem)
     {
-        problem = "no certificate request in PEM form";
+        problem = "no certificate request in PEM format";
         if (Pem.CertificateRequests(pem) is not [{ } der, ..])
         {
             return null;
@@ -34,7 +34,7 @@ internal sealed class CertificateRequestDocument
 
         try
         {
-            // The hash is that of a certificate to be made of the request, which is not done here. The signature is checked.
+            // This call verifies the request's signature. The hash argument matters only for issuing a certificate, so it is unused.
             CertificateRequest request = CertificateRequest.LoadSigningRequest(
                 der, HashAlgorithmName.SHA256, CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions, RSASignaturePadding.Pkcs1);
             problem = null;
@@ -42,7 +42,7 @@ internal sealed class CertificateRequestDocument
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException or ArgumentException or NotSupportedException)
         {
-            problem = "the request is damaged, or its signature is not its key's";
+            problem = "the request is damaged, or its signature does not match its key";
             return null;
         }
     }

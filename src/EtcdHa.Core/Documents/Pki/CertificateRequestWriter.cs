@@ -2,11 +2,13 @@ using System.Formats.Asn1;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Writes a certificate request (PKCS#10, RFC 2986) for one of kubeadm's leaves. It asks for key usages and SANs as kubeadm would
-/// give them; basic constraints and key identifiers are the signing CA's to add.</summary>
+/// <summary>
+/// Writes a certificate request (PKCS#10, RFC 2986) for one of kubeadm's leaf certificates. The request has the same key usages and SANs
+/// that kubeadm would set. The signing CA adds the basic constraints and key identifiers.
+/// </summary>
 internal static class CertificateRequestWriter
 {
-    /// <summary>The signed request, DER.</summary>
+    /// <summary>Returns the signed request in DER.</summary>
     public static byte[] Write(CertificateProfile profile, PrivateKey key)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);

@@ -1,18 +1,20 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Tells of a certificate, wherever it is, what it says and what is wrong with it.</summary>
-/// <param name="now">By whose clock it is judged.</param>
-/// <param name="soon">From how long before its end it counts as ending soon.</param>
+/// <summary>Reports the details and problems of a certificate from any location.</summary>
+/// <param name="now">The current time, against which validity is checked.</param>
+/// <param name="soon">How long before its expiration a certificate is reported as expiring.</param>
 internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 {
-    /// <summary>From when on people are told that a certificate ends. kubeadm's leaves live for a year; a month is enough to renew them in
-    /// a maintenance window.</summary>
+    /// <summary>
+    /// How long before expiration users are warned. kubeadm's leaf certificates are valid for a year. A month is enough to renew them in a
+    /// maintenance window.
+    /// </summary>
     public static readonly TimeSpan Month = TimeSpan.FromDays(30);
 
-    /// <param name="place">Where it is; the rest of the row is filled in.</param>
-    /// <param name="pem">The file's text, or what was served: intermediates may follow the certificate.</param>
-    /// <param name="authorityPem">The CA's file it is used with; null: it is the CA itself, or none was seen.</param>
-    /// <param name="profile">Whose names it must have; null: nobody's.</param>
+    /// <param name="place">The result row with only the certificate's location set. This method fills in the rest.</param>
+    /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>
+    /// <param name="authorityPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
+    /// <param name="profile">The profile with the required SANs, or null to skip the SAN check.</param>
     public EtcdFoundCertificate Of(EtcdFoundCertificate place, string pem, string? authorityPem, CertificateProfile? profile)
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
@@ -52,11 +54,11 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     {
         if (now > certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.Expired, $"expired since {CertificateChecks.Time(certificate.NotAfter)}");
+            yield return new(EtcdCertificateState.Expired, $"expired on {CertificateChecks.Time(certificate.NotAfter)}");
         }
         else if (now + soon > certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.Expiring, $"ends {CertificateChecks.Time(certificate.NotAfter)}");
+            yield return new(EtcdCertificateState.Expiring, $"expires on {CertificateChecks.Time(certificate.NotAfter)}");
         }
 
         if (now < certificate.NotBefore)
@@ -66,7 +68,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 
         if (ca?.NotAfter < certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.CaEndsFirst, $"its CA ends before it, {CertificateChecks.Time(ca.NotAfter)}");
+            yield return new(EtcdCertificateState.CaEndsFirst, $"the CA expires first, on {CertificateChecks.Time(ca.NotAfter)}");
         }
     }
 
@@ -74,7 +76,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     {
         if (!cas[0].Extensions.IsCa)
         {
-            yield return new(EtcdCertificateState.WrongCa, "it is not a certificate authority");
+            yield return new(EtcdCertificateState.WrongCa, "the certificate is not a certificate authority");
         }
 
         if (cas.Length > 1)

@@ -2,14 +2,16 @@ using System.Formats.Asn1;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Writes one certificate in DER. Everything that is not random is byte for byte what Go's crypto/x509 makes of kubeadm's
-/// template; .NET's own CertificateRequest differs (UTF8String names, for one), so the structure is written out here.</summary>
+/// <summary>
+/// Writes a certificate in DER. Apart from the random parts, the bytes are identical to what Go's crypto/x509 produces from kubeadm's
+/// template. .NET's CertificateRequest encodes differently (for example, names as UTF8String), so this class writes the structure itself.
+/// </summary>
 internal sealed class CertificateWriter
 {
     public required CertificateProfile Profile { get; init; }
     public required bool IsCa { get; init; }
 
-    /// <summary>Positive; 0 for a CA as kubeadm made it before 1.28.</summary>
+    /// <summary>The serial number. It is positive, except in a CA that imitates kubeadm before 1.28, where it is 0.</summary>
     public required long SerialNumber { get; init; }
 
     public required DateTimeOffset NotBefore { get; init; }
@@ -20,7 +22,7 @@ internal sealed class CertificateWriter
 
     public required bool HasBasicConstraints { get; init; }
 
-    /// <summary>The issuer's name, DER; null for a self-signed certificate.</summary>
+    /// <summary>The DER-encoded issuer name, or null for a self-signed certificate.</summary>
     public byte[]? Issuer { get; init; }
 
     /// <summary>The certificate's own subject key identifier (CA), or null.</summary>
@@ -29,7 +31,7 @@ internal sealed class CertificateWriter
     /// <summary>The issuer's subject key identifier (leaf), or null when it has none.</summary>
     public byte[]? AuthorityKeyIdentifier { get; init; }
 
-    /// <summary>The signed certificate, DER.</summary>
+    /// <summary>Returns the signed certificate in DER.</summary>
     public byte[] Write(PrivateKey signer) => signer.WriteSigned(SignedPart(signer));
 
     private byte[] SignedPart(PrivateKey signer)
@@ -64,7 +66,7 @@ internal sealed class CertificateWriter
         return writer.Encode();
     }
 
-    // The order is Go's: key usage, extended key usage, basic constraints, key identifiers, SANs.
+    // The extensions are in the same order as in Go: key usage, extended key usage, basic constraints, key identifiers, SANs.
     private void WriteExtensions(AsnWriter writer, byte[] subject)
     {
         CertificateExtensions.WriteKeyUsage(writer, IsCa);
@@ -79,7 +81,7 @@ internal sealed class CertificateWriter
             CertificateExtensions.WriteSubjectKeyIdentifier(writer, SubjectKeyIdentifier);
         }
 
-        // Go leaves it out when subject and issuer are the same name: a member called etcd-ca, for example.
+        // Go omits the authority key identifier if the subject equals the issuer, for example for a member named etcd-ca.
         if (AuthorityKeyIdentifier is not null && Issuer is not null && !subject.AsSpan().SequenceEqual(Issuer))
         {
             CertificateExtensions.WriteAuthorityKeyIdentifier(writer, AuthorityKeyIdentifier);

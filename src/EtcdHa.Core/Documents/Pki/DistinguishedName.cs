@@ -2,10 +2,10 @@ using System.Formats.Asn1;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>A subject as Go writes kubeadm's: PrintableStrings, the organization before the common name.</summary>
+/// <summary>Encodes a subject as Go does for kubeadm: PrintableString values, with the organization before the common name.</summary>
 internal static class DistinguishedName
 {
-    /// <summary>The name, DER.</summary>
+    /// <summary>Returns the profile's subject in DER.</summary>
     public static byte[] Of(CertificateProfile profile)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);

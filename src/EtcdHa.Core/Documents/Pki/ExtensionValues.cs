@@ -5,32 +5,34 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>What the extensions of a certificate, or those a request asks for, say.</summary>
+/// <summary>The parsed X.509 extensions of a certificate or a certificate request.</summary>
 internal sealed record ExtensionValues
 {
     public bool IsCa { get; private init; }
 
-    /// <summary>Null when the extension is absent, which allows every usage.</summary>
+    /// <summary>The key usages. Null if the extension is absent, which allows every usage.</summary>
     public X509KeyUsageFlags? KeyUsages { get; private init; }
 
     public IReadOnlyList<string> ExtendedKeyUsages { get; private init; } = [];
 
-    /// <summary>The same by name where they have one of kubeadm's: <c>serverAuth</c>, <c>clientAuth</c>.</summary>
+    /// <summary>
+    /// The extended key usages, with <c>serverAuth</c> and <c>clientAuth</c> as names and any others as object identifiers.
+    /// </summary>
     public IReadOnlyList<string> ExtendedKeyUsageNames => [.. ExtendedKeyUsages.Select(
         oid => oid switch { Oids.ServerAuth => "serverAuth", Oids.ClientAuth => "clientAuth", _ => oid })];
 
-    /// <summary>Of a CA: what it may sign for; null: everything.</summary>
+    /// <summary>The names that a CA may sign for, or null if there is no restriction.</summary>
     public NameConstraints? NameConstraints { get; private init; }
 
-    /// <summary>Critical extensions that no verifier of etcd's knows: it refuses the certificate.</summary>
+    /// <summary>The critical extensions that Go does not support. etcd rejects a certificate that has any.</summary>
     public IReadOnlyList<string> UnknownCritical { get; private init; } = [];
 
     public byte[]? SubjectKeyIdentifier { get; private init; }
 
     public IReadOnlyList<AlternativeName> AlternativeNames { get; private init; } = [];
 
-    /// <exception cref="CryptographicException">One is damaged.</exception>
-    /// <exception cref="AsnContentException">One is damaged.</exception>
+    /// <exception cref="CryptographicException">An extension is damaged.</exception>
+    /// <exception cref="AsnContentException">An extension is damaged.</exception>
     public static ExtensionValues Of(IEnumerable<X509Extension> extensions)
     {
         ExtensionValues values = new();

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>A CA's certificate with its private key, ready to sign leaves; may be used by several threads at once.</summary>
+/// <summary>A CA certificate with its private key, used to sign leaf certificates. This class is thread-safe.</summary>
 internal sealed class IssuingCa : IDisposable
 {
     private IssuingCa(CertificateDocument certificate, PrivateKey key)
@@ -14,9 +14,9 @@ internal sealed class IssuingCa : IDisposable
     internal CertificateDocument Certificate { get; }
     internal PrivateKey Key { get; }
 
-    /// <summary>Reads a CA. It is not checked: <see cref="CertificateChecks.CheckCa"/> comes first.</summary>
+    /// <summary>Loads a CA without validating it. Call <see cref="CertificateChecks.CheckCa"/> first.</summary>
     /// <param name="keyPem">The key file's bytes: PKCS#1, SEC1 or PKCS#8, RSA or ECDSA, not encrypted.</param>
-    /// <exception cref="CryptographicException">One of them cannot be read, or the key is another certificate's.</exception>
+    /// <exception cref="CryptographicException">The certificate or the key cannot be read, or they do not match.</exception>
     public static IssuingCa Read(string certificatePem, ReadOnlySpan<byte> keyPem)
     {
         CertificateDocument certificate = CertificateDocument.TryRead(certificatePem, out string? problem)

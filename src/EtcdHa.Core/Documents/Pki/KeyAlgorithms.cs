@@ -6,7 +6,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Which of kubeadm's key algorithms a key is.</summary>
+/// <summary>Maps keys to kubeadm's key algorithms.</summary>
 internal static class KeyAlgorithms
 {
     public const string NistP256 = "1.2.840.10045.3.1.7";
@@ -16,7 +16,7 @@ internal static class KeyAlgorithms
     // crypto/x509 namedCurveFromOID: P-224, P-256, P-384, P-521.
     private static readonly string[] CurvesOfGo = ["1.3.132.0.33", NistP256, NistP384, "1.3.132.0.35"];
 
-    /// <summary>The algorithm of a key and its name; null when it is none that kubeadm makes.</summary>
+    /// <summary>Returns a key's algorithm and its name. The algorithm is null if kubeadm does not generate keys of this type.</summary>
     public static (EtcdKeyAlgorithm? Algorithm, string Name) Of(AsymmetricAlgorithm key)
     {
         EtcdKeyAlgorithm? algorithm = key switch
@@ -36,7 +36,7 @@ internal static class KeyAlgorithms
         return (algorithm, algorithm?.KubeadmName() ?? family + key.KeySize.ToString(CultureInfo.InvariantCulture));
     }
 
-    /// <summary>The name of an ECDSA key's curve where Go, and so etcd, has none such; null for every other key.</summary>
+    /// <summary>Returns the name of an ECDSA key's curve if Go, and therefore etcd, does not support it. Otherwise returns null.</summary>
     public static string? CurveUnknownToGo(PublicKey key)
     {
         if (key.Oid.Value != EcPublicKey)
@@ -47,7 +47,7 @@ internal static class KeyAlgorithms
         AsnReader parameters = new(key.EncodedParameters.RawData, AsnEncodingRules.DER);
         if (!parameters.PeekTag().HasSameClassAndValue(Asn1Tag.ObjectIdentifier))
         {
-            return "a curve given by its parameters";
+            return "a curve with explicit parameters";
         }
 
         string curve = parameters.ReadObjectIdentifier();
@@ -62,7 +62,7 @@ internal static class KeyAlgorithms
             return null;
         }
 
-        // Windows names its curves without an object identifier.
+        // Windows identifies curves by name, without an object identifier.
         return curve.Oid.Value ?? curve.Oid.FriendlyName switch
         {
             "nistP256" or "ECDSA_P256" => NistP256,

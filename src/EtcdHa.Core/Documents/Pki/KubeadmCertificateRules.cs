@@ -2,10 +2,11 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>What kubeadm of one Kubernetes version writes into etcd's certificates, as far as versions differ. Used to make certificates;
-/// one that was made by another version's rules is as good. Sources: client-go util/cert/cert.go at each release's tag, kubeadm
-/// util/pkiutil, and the golden files and public samples of 1.16.2, 1.18.2, 1.20.2, 1.21.0, 1.23.4, 1.30.14, 1.31.14, 1.32.13 and
-/// 1.36.3.</summary>
+/// <summary>
+/// The version-specific details of the etcd certificates that kubeadm issues. The rules apply only to issuing: a certificate that follows
+/// another version's rules is equally valid. Sources: client-go util/cert/cert.go at each release tag, kubeadm util/pkiutil, and the golden
+/// files and public samples of 1.16.2, 1.18.2, 1.20.2, 1.21.0, 1.23.4, 1.30.14, 1.31.14, 1.32.13 and 1.36.3.
+/// </summary>
 internal sealed record KubeadmCertificateRules
 {
     private const string Masters = "system:masters";
@@ -17,39 +18,53 @@ internal sealed record KubeadmCertificateRules
 
     public static KubeadmCertificateRules Newest { get; } = Of(KubernetesVersion.Parse(KubernetesReleases.NewestVersion));
 
-    /// <summary>Organization of the two client certificates: <c>system:masters</c> up to 1.28, none since (kubernetes/kubernetes#119859,
-    /// #120521).</summary>
+    /// <summary>
+    /// The organization in the two client certificates: <c>system:masters</c> up to 1.28, and null in later versions
+    /// (kubernetes/kubernetes#119859, #120521).
+    /// </summary>
     public required string? ClientOrganization { get; init; }
 
     /// <summary>Whether the CA has its own name as a DNS SAN: since 1.22 (kubernetes/kubernetes#100324).</summary>
     public required bool CaNamesItself { get; init; }
 
-    /// <summary>Whether the CA's serial number is random: since 1.28 and the patches of July 2023, 1.25.12, 1.26.7 and 1.27.4
-    /// (kubernetes/kubernetes#117791, #118972, #118970, #118969). Before, it is 0.</summary>
+    /// <summary>
+    /// Whether the CA's serial number is random. True since 1.28 and the July 2023 patches 1.25.12, 1.26.7 and 1.27.4
+    /// (kubernetes/kubernetes#117791, #118972, #118970, #118969). Earlier versions use 0.
+    /// </summary>
     public required bool CaSerialIsRandom { get; init; }
 
-    /// <summary>How long before it is made the CA begins to be valid: 5 minutes since 1.28 and the patches of August 2023, 1.25.13, 1.26.8
-    /// and 1.27.5 (kubernetes/kubernetes#118922, #119115, #119114, #119113). Before, zero.</summary>
+    /// <summary>
+    /// How far the CA's NotBefore is backdated: 5 minutes since 1.28 and the August 2023 patches 1.25.13, 1.26.8 and 1.27.5
+    /// (kubernetes/kubernetes#118922, #119115, #119114, #119113). Zero in earlier versions.
+    /// </summary>
     public required TimeSpan CaBackdating { get; init; }
 
-    /// <summary>How long before it is made a leaf begins to be valid: 5 minutes since 1.31 (kubernetes/kubernetes#124652). Null before: a
-    /// leaf begins with its CA, however long ago that is.</summary>
+    /// <summary>
+    /// How far a leaf certificate's NotBefore is backdated: 5 minutes since 1.31 (kubernetes/kubernetes#124652). Null in earlier versions,
+    /// which copy the CA's NotBefore regardless of its age.
+    /// </summary>
     public required TimeSpan? LeafBackdating { get; init; }
 
-    /// <summary>Whether a leaf has basic constraints, empty: since 1.21 (kubernetes/kubernetes#97266; 1.20.2 has none, 1.21.0
-    /// has).</summary>
+    /// <summary>
+    /// Whether a leaf certificate has an empty basic constraints extension. True since 1.21 (kubernetes/kubernetes#97266; absent in 1.20.2,
+    /// present in 1.21.0).
+    /// </summary>
     public required bool LeafHasBasicConstraints { get; init; }
 
-    /// <summary>Whether duplicates are taken from the SANs and DNS names sorted: since 1.19 (kubernetes/kubernetes#92753; 1.16.2 has them
-    /// as given). Before, the page's serverCertSANs repeat the member's address.</summary>
+    /// <summary>
+    /// Whether SANs are deduplicated and DNS names are sorted. True since 1.19 (kubernetes/kubernetes#92753; 1.16.2 keeps them as
+    /// specified). In earlier versions, the kubeadm guide's serverCertSANs duplicate the member's address.
+    /// </summary>
     public required bool SansAreCanonical { get; init; }
 
-    /// <summary>How the CA's subject key identifier is made; null: it has none. Go adds it to a CA since 1.15, which built Kubernetes 1.19
-    /// (1.18.2 has none, 1.20.2 has), and makes it of SHA-256 since 1.25 (golang/go#71746), which built 1.35. A leaf repeats whatever its
-    /// CA has.</summary>
+    /// <summary>
+    /// The hash for the CA's subject key identifier, or null if the CA has none. Go 1.15, which built Kubernetes 1.19, started adding the
+    /// identifier (absent in 1.18.2, present in 1.20.2). Go 1.25, which built Kubernetes 1.35, switched to SHA-256 (golang/go#71746). A
+    /// leaf certificate copies its CA's identifier.
+    /// </summary>
     public required SubjectKeyIdentifierHash? SubjectKeyIdentifier { get; init; }
 
-    /// <param name="version">Any version; before 1.13 nothing was compared.</param>
+    /// <param name="version">Any Kubernetes version. The rules were not verified against versions before 1.13.</param>
     public static KubeadmCertificateRules Of(KubernetesVersion version) => new()
     {
         ClientOrganization = version.IsSince(29) ? null : Masters,
@@ -67,7 +82,7 @@ internal sealed record KubeadmCertificateRules
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // A change of a minor that older minors got in a patch.
+    // Checks for a change that was introduced in one minor version and backported to patch releases of older minor versions.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

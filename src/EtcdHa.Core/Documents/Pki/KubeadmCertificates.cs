@@ -3,8 +3,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>The five certificates of kubeadm's etcd phases, as data. Rules: kubeadm <c>phases/certs/certlist.go</c> and
-/// <c>util/pkiutil</c>; what differs between versions is in <see cref="KubeadmCertificateRules"/>.</summary>
+/// <summary>
+/// The profiles of the five certificates that kubeadm's etcd phases create. Sources: kubeadm <c>phases/certs/certlist.go</c> and
+/// <c>util/pkiutil</c>. Version differences are in <see cref="KubeadmCertificateRules"/>.
+/// </summary>
 internal static class KubeadmCertificates
 {
     public const string CaName = "etcd/ca";
@@ -15,10 +17,10 @@ internal static class KubeadmCertificates
     /// <summary>The CA's key relative to the certificates directory.</summary>
     public const string CaKeyFile = CaName + ".key";
 
-    /// <summary>Base name of the certificate etcd serves clients with.</summary>
+    /// <summary>Base name of the server certificate, which etcd presents to clients.</summary>
     public const string ServerName = "etcd/server";
 
-    /// <summary>Base name of the certificate members use among themselves.</summary>
+    /// <summary>Base name of the peer certificate, which members use to connect to each other.</summary>
     public const string PeerName = "etcd/peer";
 
     /// <summary>Base name of the client certificate for health checks.</summary>
@@ -27,12 +29,16 @@ internal static class KubeadmCertificates
     /// <summary>Base name of the API server's client certificate.</summary>
     public const string ApiServerClientName = "apiserver-etcd-client";
 
-    /// <summary>Base names of the certificates that etcd takes for a client's. The first is there wherever kubeadm made them.</summary>
+    /// <summary>
+    /// Base names of the certificates that etcd accepts as client certificates. The first exists on every host that kubeadm set up.
+    /// </summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 
     private const string CaCommonName = "etcd-ca";
 
-    /// <summary>The CA: subject and, since 1.22, one DNS SAN <c>etcd-ca</c>, no extended key usage.</summary>
+    /// <summary>
+    /// Returns the CA's profile. The subject is <c>etcd-ca</c>, which is also a DNS SAN since 1.22. There is no extended key usage.
+    /// </summary>
     public static CertificateProfile CaOf(KubeadmCertificateRules rules)
     {
         string[] names = rules.CaNamesItself ? [CaCommonName] : [];
@@ -42,16 +48,18 @@ internal static class KubeadmCertificates
     /// <summary>Base names of the four leaf certificates, in kubeadm's order.</summary>
     public static IReadOnlyList<string> LeafNames { get; } = [ServerName, PeerName, HealthcheckClientName, ApiServerClientName];
 
-    /// <summary>The four leaf certificates of a member, in kubeadm's order. The SANs of server and peer are the member's name and
-    /// <c>localhost</c>, its address, 127.0.0.1 and ::1, then the member's and the topology's own.</summary>
-    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: a SAN is neither an IP address nor a DNS name kubeadm accepts,
-    /// or the member's address is no IP address; <c>KubernetesVersionInvalid</c>.</exception>
+    /// <summary>
+    /// Returns the profiles of a member's four leaf certificates, in kubeadm's order. The server and peer SANs are the member's name,
+    /// <c>localhost</c>, the member's address, 127.0.0.1 and ::1, followed by the extra SANs of the member and the topology.
+    /// </summary>
+    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: a SAN is neither an IP address nor a DNS name that kubeadm
+    /// accepts, or the member's address is not an IP address. Also <c>KubernetesVersionInvalid</c>.</exception>
     public static IReadOnlyList<CertificateProfile> LeavesOf(EtcdTopology topology, EtcdMember member)
     {
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         return
         [
-            // etcd's own gateway dials its server port with the server certificate, hence clientAuth (etcd#9147).
+            // The server certificate needs clientAuth, because etcd's gateway uses it to connect to etcd's own port (etcd#9147).
             Serving(ServerName, member, CertificateSans.Server(topology, member), rules),
             Serving(PeerName, member, CertificateSans.Peer(topology, member), rules),
             Client(HealthcheckClientName, "kube-etcd-healthcheck-client", rules),
@@ -59,11 +67,13 @@ internal static class KubeadmCertificates
         ];
     }
 
-    /// <summary>One leaf certificate of a member.</summary>
+    /// <summary>Returns the profile of one of a member's leaf certificates.</summary>
     public static CertificateProfile LeafOf(EtcdTopology topology, EtcdMember member, string name)
         => LeavesOf(topology, member).First(p => p.Name == name);
 
-    /// <summary>The files below the certificates directory of a member's host, in the order of the documented page's lists.</summary>
+    /// <summary>
+    /// Returns the files in the certificates directory of a member's host, in the order that the kubeadm guide lists them.
+    /// </summary>
     public static IReadOnlyList<string> FilesOf(bool includeCaKey)
         => [.. LeafNames.Append(CaName).Order(StringComparer.Ordinal)
             .SelectMany(name => new[] { name + ".crt", name + ".key" })

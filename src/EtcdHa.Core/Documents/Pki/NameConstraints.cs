@@ -3,14 +3,18 @@ using System.Net;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>The DNS names and addresses a CA may sign for, and those it may not (RFC 5280, 4.2.1.10), read as Go's crypto/x509
-/// does.</summary>
+/// <summary>
+/// The permitted and excluded DNS names and IP addresses of a CA (RFC 5280, 4.2.1.10), interpreted as in Go's crypto/x509.
+/// </summary>
 internal sealed class NameConstraints
 {
     private readonly List<Subtree> _permitted = [];
     private readonly List<Subtree> _excluded = [];
 
-    /// <summary>True where it also is about names that Go does not check, such as directories: Go then refuses a critical one.</summary>
+    /// <summary>
+    /// Whether the extension also constrains name types that Go does not check, such as directory names. Go rejects such an extension if it
+    /// is critical.
+    /// </summary>
     public bool HasOtherKinds { get; }
 
     /// <exception cref="AsnContentException">The extension is damaged.</exception>
@@ -38,19 +42,19 @@ internal sealed class NameConstraints
         }
     }
 
-    // "x509: failed to parse dnsName constraint".
+    // Go rejects the same values with "x509: failed to parse dnsName constraint".
     private static string Domain(string text)
         => text.Length == 0 || text.TrimStart('.').Split('.').All(label => label.Length > 0 && label.All(c => c is > ' ' and <= '~'))
-            ? text : throw new AsnContentException($"'{text}' is no domain.");
+            ? text : throw new AsnContentException($"'{text}' is not a valid domain.");
 
-    /// <summary>Whether a certificate with this name is refused.</summary>
+    /// <summary>Checks whether the constraints forbid a certificate with this name.</summary>
     public bool Forbids(AlternativeName name)
     {
         Subtree[] permitted = [.. _permitted.Where(s => s.Kind == name.Kind)];
         return _excluded.Any(s => s.Holds(name)) || (permitted.Length > 0 && !permitted.Any(s => s.Holds(name)));
     }
 
-    /// <param name="Network">Of addresses: the base and its mask, as long as it.</param>
+    /// <param name="Network">For an IP constraint, the base address followed by a mask of the same length.</param>
     private sealed record Subtree(string Kind, string Domain, byte[] Network)
     {
         public bool Holds(AlternativeName name) => name.Kind == Kind && (Kind == AlternativeName.IP
@@ -60,7 +64,7 @@ internal sealed class NameConstraints
         private bool HoldsAddress(byte[] address) => Network.Length == 2 * address.Length
             && address.Select((part, i) => (part ^ Network[i]) & Network[address.Length + i]).All(differing => differing == 0);
 
-        // An empty one holds every name; one with a leading dot only those below it.
+        // An empty domain matches every name. A domain with a leading dot matches only its subdomains.
         private bool HoldsName(string name) => Domain.Length == 0
             || name.Equals(Domain, StringComparison.OrdinalIgnoreCase)
             || name.EndsWith("." + Domain.TrimStart('.'), StringComparison.OrdinalIgnoreCase);

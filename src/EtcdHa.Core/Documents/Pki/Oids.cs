@@ -16,13 +16,15 @@ internal static class Oids
     public const string ClientAuth = "1.3.6.1.5.5.7.3.2";
     public const string AnyExtendedKeyUsage = "2.5.29.37.0";
 
-    /// <summary>Further extensions that may be critical for Go: distribution points and the four of policies. Key identifiers may
-    /// not.</summary>
+    /// <summary>
+    /// Other extensions that Go accepts as critical: CRL distribution points and the four policy extensions. Key identifiers must not be
+    /// critical.
+    /// </summary>
     public static readonly IReadOnlySet<string> KnownToGo = new HashSet<string>(StringComparer.Ordinal)
     {
         "2.5.29.31", "2.5.29.32", "2.5.29.33", "2.5.29.36", "2.5.29.54",
     };
 
-    /// <summary>PKCS#9's attribute of a certificate request that holds the extensions asked for.</summary>
+    /// <summary>The PKCS#9 attribute that holds the requested extensions in a certificate request.</summary>
     public const string ExtensionRequest = "1.2.840.113549.1.9.14";
 }

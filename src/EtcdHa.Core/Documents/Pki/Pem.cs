@@ -4,7 +4,7 @@ using System.Text;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>PEM as Go's encoding/pem writes it: 64 columns, LF, an LF at the end.</summary>
+/// <summary>Reads and writes PEM. The output matches Go's encoding/pem: 64 columns, LF line endings and a final LF.</summary>
 internal static class Pem
 {
     public const string Certificate = "CERTIFICATE";
@@ -15,7 +15,7 @@ internal static class Pem
 
     public static string Write(string label, ReadOnlySpan<byte> der) => PemEncoding.WriteString(label, der) + "\n";
 
-    /// <summary>One block of a secret as ASCII bytes; what is used on the way is zeroed.</summary>
+    /// <summary>Encodes a secret as one PEM block in ASCII bytes, and zeroes the intermediate buffer.</summary>
     public static byte[] WriteSecret(string label, ReadOnlySpan<byte> der)
     {
         char[] text = PemEncoding.Write(label, der);
@@ -32,10 +32,10 @@ internal static class Pem
         }
     }
 
-    /// <summary>Every CERTIFICATE block, decoded, in the order of the text; other blocks are passed over.</summary>
+    /// <summary>Decodes every CERTIFICATE block, in order. Other blocks are ignored.</summary>
     public static IReadOnlyList<byte[]> Certificates(string text) => Blocks(text, Certificate);
 
-    /// <summary>Every CERTIFICATE REQUEST block, decoded; other blocks are passed over.</summary>
+    /// <summary>Decodes every CERTIFICATE REQUEST block. Other blocks are ignored.</summary>
     public static IReadOnlyList<byte[]> CertificateRequests(string text) => Blocks(text, CertificateRequest);
 
     private static List<byte[]> Blocks(string text, string label)

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>An RSA or ECDSA private key, and what kubeadm does with one. Disposing it lets go of the key.</summary>
+/// <summary>An RSA or ECDSA private key with the operations that kubeadm uses. Disposing it releases the key.</summary>
 internal sealed class PrivateKey : IDisposable
 {
     private const string RsaEncryption = "1.2.840.113549.1.1.1";
@@ -20,15 +20,15 @@ internal sealed class PrivateKey : IDisposable
         PublicKeyInfo = key.ExportSubjectPublicKeyInfo();
     }
 
-    /// <summary>The algorithm; null when it is none that kubeadm makes, such as ECDSA on P-521.</summary>
+    /// <summary>The key algorithm, or null if kubeadm does not generate keys of this type, such as ECDSA on P-521.</summary>
     public EtcdKeyAlgorithm? Algorithm { get; }
 
     public string AlgorithmName { get; }
 
-    /// <summary>The public key as SubjectPublicKeyInfo, DER.</summary>
+    /// <summary>The public key as a DER-encoded SubjectPublicKeyInfo.</summary>
     public byte[] PublicKeyInfo { get; }
 
-    /// <summary>Makes a new key: CPU-bound, for RSA up to seconds.</summary>
+    /// <summary>Generates a new key. This is CPU-bound and can take seconds for RSA.</summary>
     public static PrivateKey Generate(EtcdKeyAlgorithm algorithm) => new(algorithm switch
     {
         EtcdKeyAlgorithm.Rsa2048 => RSA.Create(2048),
@@ -39,8 +39,10 @@ internal sealed class PrivateKey : IDisposable
         _ => throw new ArgumentOutOfRangeException(nameof(algorithm), algorithm, null),
     });
 
-    /// <summary>Reads the first private key of a PEM file: PKCS#1, SEC1 or PKCS#8, not encrypted, RSA or ECDSA, as kubeadm does. Null, with
-    /// the reason in words, when there is none.</summary>
+    /// <summary>
+    /// Reads the first private key in a PEM file, as kubeadm does: unencrypted RSA or ECDSA in PKCS#1, SEC1 or PKCS#8. On failure, returns
+    /// null and describes the problem.
+    /// </summary>
     public static PrivateKey? TryRead(ReadOnlySpan<byte> pem, out string? problem)
     {
         char[] text = new char[Encoding.UTF8.GetCharCount(pem)];
@@ -60,7 +62,7 @@ internal sealed class PrivateKey : IDisposable
     {
         problem = pem.Contains("ENCRYPTED", StringComparison.Ordinal)
             ? "the key is encrypted; kubeadm and etcd read only unencrypted keys"
-            : "no private key in PEM form";
+            : "no private key in PEM format";
         ReadOnlySpan<char> rest = pem;
         while (PemEncoding.TryFind(rest, out PemFields block))
         {
@@ -76,7 +78,7 @@ internal sealed class PrivateKey : IDisposable
         return null;
     }
 
-    /// <summary>The key in PEM as kubeadm writes it, PKCS#1 or SEC1. The caller zeroes it.</summary>
+    /// <summary>Exports the key in PEM as kubeadm does (PKCS#1 or SEC1). The caller must zero the result.</summary>
     public byte[] ExportPem()
     {
         byte[] der = _key is RSA rsa ? rsa.ExportRSAPrivateKey() : ((ECDsa)_key).ExportECPrivateKey();
@@ -90,20 +92,22 @@ internal sealed class PrivateKey : IDisposable
         }
     }
 
-    /// <summary>The AlgorithmIdentifier of this key's signatures: Go pairs SHA-384 with P-384 and SHA-512 with P-521.</summary>
+    /// <summary>Writes the AlgorithmIdentifier for this key's signatures. Go uses SHA-384 with P-384 and SHA-512 with P-521.</summary>
     public void WriteSignatureAlgorithm(AsnWriter writer) => SignatureAlgorithms.Write(writer, _key);
 
-    /// <summary>Signs; may be called from several threads.</summary>
+    /// <summary>Signs the data. This method is thread-safe.</summary>
     public byte[] Sign(ReadOnlySpan<byte> data)
     {
-        // .NET does not promise that one key object may sign on two threads.
+        // .NET does not guarantee that a key object can sign on two threads at once.
         lock (_signing)
         {
             return SignatureAlgorithms.Sign(_key, data);
         }
     }
 
-    /// <summary>What X.509 and PKCS#10 have in common: the signed part, the signature's algorithm, the signature; DER.</summary>
+    /// <summary>
+    /// Returns the DER structure that X.509 and PKCS#10 share: the signed data, the signature algorithm and the signature.
+    /// </summary>
     public byte[] WriteSigned(byte[] signedPart)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);
@@ -151,8 +155,8 @@ internal sealed class PrivateKey : IDisposable
 
             if (key is ECDsa ecdsa && !ecdsa.ExportParameters(includePrivateParameters: false).Curve.IsNamed)
             {
-                problem = "the key gives its curve by parameters, which etcd cannot read; "
-                    + "openssl ec -in <key> -param_enc named_curve -out <new key> names the curve";
+                problem = "the key uses explicit curve parameters, which etcd cannot read; "
+                    + "convert it with openssl ec -in <key> -param_enc named_curve -out <new key>";
                 return null;
             }
 

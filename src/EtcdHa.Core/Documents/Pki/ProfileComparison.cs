@@ -1,10 +1,9 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>How a certificate, or a request for one, differs from what it must say, in words.</summary>
+/// <summary>Describes how a certificate or certificate request differs from its profile.</summary>
 internal static class ProfileComparison
 {
-    /// <param name="isStrict">True: also what a certificate has more than it must and etcd does not mind: further SANs and
-    /// usages.</param>
+    /// <param name="isStrict">Whether to also report extra SANs and usages, which etcd accepts.</param>
     public static IEnumerable<string> Differences(ExtensionValues extensions, CertificateProfile profile, bool isStrict)
     {
         IReadOnlyList<AlternativeName> names = profile.AlternativeNames;
@@ -14,10 +13,10 @@ internal static class ProfileComparison
             yield return $"SAN missing: {missing}";
         }
 
-        // Beside missing ones they tell whose certificate it is.
+        // If SANs are missing, also list the extra SANs, because they show which member the certificate belongs to.
         if ((isStrict || missing.Length > 0) && string.Join(", ", extensions.AlternativeNames.Except(names)) is { Length: > 0 } extra)
         {
-            yield return $"SAN not asked for: {extra}";
+            yield return $"unexpected SAN: {extra}";
         }
 
         IReadOnlyList<string> usages = extensions.ExtendedKeyUsageNames;

@@ -17,15 +17,18 @@ internal static class SignatureAlgorithms
     private const string Sha384Pss = Pss + " with SHA-384";
     private const string Sha512Pss = Pss + " with SHA-512";
 
-    /// <summary>Reads an AlgorithmIdentifier: its object identifier, and of RSASSA-PSS the hash too, where Go takes the rest.</summary>
-    /// <exception cref="AsnContentException">It is damaged.</exception>
+    /// <summary>
+    /// Reads an AlgorithmIdentifier and returns its object identifier. For RSASSA-PSS with parameters that Go accepts, the result also
+    /// names the hash.
+    /// </summary>
+    /// <exception cref="AsnContentException">The AlgorithmIdentifier is damaged.</exception>
     public static string Read(AsnReader algorithm)
     {
         string identifier = algorithm.ReadObjectIdentifier();
         return identifier != Pss || !algorithm.HasData ? identifier : PssOf(algorithm.ReadSequence());
     }
 
-    /// <summary>Writes the AlgorithmIdentifier of the signatures a key makes.</summary>
+    /// <summary>Writes the AlgorithmIdentifier for the key's signatures.</summary>
     public static void Write(AsnWriter writer, AsymmetricAlgorithm key)
     {
         using (writer.PushSequence())
@@ -42,7 +45,7 @@ internal static class SignatureAlgorithms
         }
     }
 
-    /// <summary>Signs with the algorithm <see cref="Write"/> names.</summary>
+    /// <summary>Signs the data with the algorithm that <see cref="Write"/> selects.</summary>
     public static byte[] Sign(AsymmetricAlgorithm key, ReadOnlySpan<byte> data)
     {
         if (key is RSA rsa)
@@ -64,8 +67,10 @@ internal static class SignatureAlgorithms
         return buffer[..written];
     }
 
-    /// <summary>Whether a signature is right. Null when the algorithm is none that Go accepts with such a key (SHA-1 among them) or that
-    /// kubeadm could have made.</summary>
+    /// <summary>
+    /// Verifies a signature. Returns null if the algorithm is not one that Go accepts or kubeadm uses for RSA and ECDSA keys, such as
+    /// SHA-1.
+    /// </summary>
     public static bool? Verify(AsymmetricAlgorithm key, string algorithm, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         HashAlgorithmName? hash = algorithm switch
@@ -87,7 +92,8 @@ internal static class SignatureAlgorithms
         };
     }
 
-    // As crypto/x509 (getSignatureAlgorithmFromAI) has it: one hash for message and mask, a salt as long as it, no other trailer.
+    // Same rules as getSignatureAlgorithmFromAI in crypto/x509: the message and the mask use the same hash, the salt length equals
+    // the hash length, and the trailer is the default.
     private static string PssOf(AsnReader parameters)
     {
         (string? hash, string? mask, int salt) = (null, null, 20);

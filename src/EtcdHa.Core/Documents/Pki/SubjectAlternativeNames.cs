@@ -3,13 +3,15 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>SANs in the form kubeadm gives them (pkiutil <c>appendSANsToAltNames</c>, <c>RemoveDuplicateAltNames</c>): DNS names sorted and
-/// deduplicated, IP addresses deduplicated in the order given; before 1.19 both as given.</summary>
+/// <summary>
+/// Normalizes SANs as kubeadm does (pkiutil <c>appendSANsToAltNames</c>, <c>RemoveDuplicateAltNames</c>). DNS names are sorted and
+/// deduplicated. IP addresses are deduplicated and keep their order. Before 1.19, kubeadm left both lists unchanged.
+/// </summary>
 internal static class SubjectAlternativeNames
 {
-    /// <summary>Sorts the texts into DNS names and addresses and brings both into kubeadm's form.</summary>
-    /// <param name="asGiven">True: duplicates stay and nothing is sorted.</param>
-    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: kubeadm would refuse or drop a text.</exception>
+    /// <summary>Splits the SANs into DNS names and IP addresses, and normalizes both lists.</summary>
+    /// <param name="asGiven">Whether to keep duplicates and the original order.</param>
+    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: kubeadm would reject or drop a SAN.</exception>
     public static (IReadOnlyList<string> DnsNames, IReadOnlyList<IPAddress> Addresses) Canonical(
         IEnumerable<string> dnsNames, IEnumerable<IPAddress> addresses, IEnumerable<string> more, bool asGiven)
     {

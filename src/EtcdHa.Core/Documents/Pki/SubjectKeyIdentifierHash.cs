@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>How a CA's subject key identifier is made from its public key bits. It depends on the Go release that built kubeadm
-/// (golang/go#71746), and no reader may rely on it: a leaf only has to repeat it.</summary>
+/// <summary>
+/// The hash that derives a CA's subject key identifier from its public key bits. The hash depends on the Go release that built kubeadm
+/// (golang/go#71746). Verifiers must not rely on it, because a leaf certificate only has to copy the identifier.
+/// </summary>
 internal enum SubjectKeyIdentifierHash
 {
     /// <summary>SHA-1 (RFC 5280, method 1): kubeadm 1.19 to 1.34.</summary>

@@ -5,18 +5,20 @@ using System.Text;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>One reading of a bbolt database, page by page, with all that <c>bbolt check</c> looks at. No page is read twice, so that it
-/// ends whatever the pages say; who wants to read again opens it again.</summary>
+/// <summary>
+/// A single pass over a bbolt database, page by page, with all the checks of <c>bbolt check</c>. No page is read twice, so the pass
+/// terminates even if the pages are corrupt. Create a new instance to read the database again.
+/// </summary>
 internal sealed class BoltDatabase
 {
-    // Up to four entries are on one page whatever their size, and etcd advises at most 10 MiB a request.
+    // bbolt puts up to four entries on one page regardless of their size, and etcd recommends at most 10 MiB per request.
     private const int LongestPage = 48 << 20;
 
-    // A branch has keys only, of 32 KiB at most, and two children at least.
+    // A branch page holds only keys, each at most 32 KiB, and has at least two children.
     private const int LongestBranch = 1 << 20;
     private const int DeepestTree = 32;
 
-    // etcd has ten.
+    // etcd uses ten buckets.
     private const int MostBuckets = 100;
 
     private readonly Stream _stream;
@@ -26,14 +28,14 @@ internal sealed class BoltDatabase
     private long _usedCount;
     private byte[] _page;
 
-    /// <param name="stream">The database begins where the stream does; it can seek.</param>
-    /// <exception cref="SnapshotDamageException">It is no database, or ends too early.</exception>
+    /// <param name="stream">A seekable stream with the database at position 0.</param>
+    /// <exception cref="SnapshotDamageException">The stream is not a bbolt database, or is truncated.</exception>
     public BoltDatabase(Stream stream, CancellationToken cancellationToken)
     {
         _stream = stream;
         _cancellationToken = cancellationToken;
         _meta = BoltMeta.Find(stream)
-            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotDatabase, "neither of its first two pages is a valid one of bbolt's");
+            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotDatabase, "the file has no valid bbolt meta page");
         if (_meta.PageCount > (ulong)(stream.Length / _meta.PageSize))
         {
             throw Truncated();
@@ -44,16 +46,16 @@ internal sealed class BoltDatabase
         Claim(_used, 0, 2);
     }
 
-    /// <summary>Takes an entry; both are valid until it returns.</summary>
+    /// <summary>Receives one entry. The key and the value are valid only until the callback returns.</summary>
     public delegate void EntryAction(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>Its size in bytes; the file may be longer.</summary>
+    /// <summary>The database size in bytes. The file may be longer.</summary>
     public long Length => (long)_meta.PageCount * _meta.PageSize;
 
-    /// <summary>Bytes of the pages that were read. Once all buckets are, the others are free.</summary>
+    /// <summary>The total bytes of the pages read so far. After all buckets have been read, the remaining pages are free.</summary>
     public long LengthRead => _usedCount * _meta.PageSize;
 
-    /// <summary>Finds the buckets, in their order.</summary>
+    /// <summary>Returns the buckets in database order.</summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public IReadOnlyList<Bucket> Buckets()
     {
@@ -62,7 +64,7 @@ internal sealed class BoltDatabase
         {
             if (buckets.Count == MostBuckets || value.Length < BoltPage.HeaderLength || value.Length > _meta.PageSize)
             {
-                throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it has buckets that etcd has not");
+                throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the database has buckets that etcd does not create");
             }
 
             buckets.Add(new Bucket(Encoding.Latin1.GetString(name), value.ToArray()));
@@ -70,8 +72,8 @@ internal sealed class BoltDatabase
         return buckets;
     }
 
-    /// <summary>Reads a bucket's entries, in their order.</summary>
-    /// <param name="onlyEnd">True: only those of its last page.</param>
+    /// <summary>Reads a bucket's entries in key order.</summary>
+    /// <param name="onlyEnd">Whether to read only the entries on the bucket's last page.</param>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void Read(Bucket bucket, EntryAction visit, bool onlyEnd = false)
     {
@@ -85,7 +87,7 @@ internal sealed class BoltDatabase
             else if (bucket.Value.Length >= 2 * BoltPage.HeaderLength
                 && new BoltPage(0, bucket.Value.AsSpan(BoltPage.HeaderLength), [], []) is { Kind: BoltPage.Kinds.Leaf } page)
             {
-                // A small bucket has its only page with it.
+                // A small bucket stores its only page inline.
                 ReadLeaf(page, areBuckets: false, visit);
             }
             else
@@ -100,7 +102,10 @@ internal sealed class BoltDatabase
         }
     }
 
-    /// <summary>Once all buckets were read: checks that the others are free, where the database lists those. etcd's does not.</summary>
+    /// <summary>
+    /// Checks that all unread pages are on the freelist, if the database stores one. etcd's database does not. Call this after all buckets
+    /// have been read.
+    /// </summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void CheckFreePages()
     {
@@ -112,7 +117,7 @@ internal sealed class BoltDatabase
         BoltPage page = Load(id, [], []);
         if (page.Kind != BoltPage.Kinds.Freelist)
         {
-            throw SnapshotDamageException.Malformed(id, "is no list of free pages");
+            throw SnapshotDamageException.Malformed(id, "is not a freelist page");
         }
 
         ReadOnlySpan<byte> free = page.Bytes[BoltPage.HeaderLength..];
@@ -125,7 +130,7 @@ internal sealed class BoltDatabase
 
         if (count > (ulong)(free.Length / sizeof(ulong)))
         {
-            throw SnapshotDamageException.Malformed(id, "lists more free pages than it has room for");
+            throw SnapshotDamageException.Malformed(id, "has a free page count that exceeds its capacity");
         }
 
         var known = new BitArray(_used);
@@ -136,7 +141,7 @@ internal sealed class BoltDatabase
 
         if (!known.HasAllSet())
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageLost, "it has pages that are neither in use nor free");
+            throw new SnapshotDamageException(EtcdSnapshotFault.PageLost, "some database pages are neither in use nor free");
         }
     }
 
@@ -147,7 +152,7 @@ internal sealed class BoltDatabase
             if (page.IsBucket != areBuckets)
             {
                 throw new SnapshotDamageException(
-                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} mixes entries and buckets, as etcd never does")
+                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} mixes entries and buckets, which etcd never does")
                 {
                     Page = (long)page.Id,
                 };
@@ -157,7 +162,7 @@ internal sealed class BoltDatabase
         }
     }
 
-    private static SnapshotDamageException Truncated() => new(EtcdSnapshotFault.Truncated, "it ends before the database does");
+    private static SnapshotDamageException Truncated() => new(EtcdSnapshotFault.Truncated, "the file is truncated");
 
     private void Walk(
         ulong id, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, int depth, bool areBuckets, EntryAction visit, bool onlyEnd = false)
@@ -171,10 +176,10 @@ internal sealed class BoltDatabase
 
         if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > LongestBranch || depth == DeepestTree)
         {
-            throw SnapshotDamageException.Malformed(id, "is not of a tree as bbolt makes it");
+            throw SnapshotDamageException.Malformed(id, "is not a valid bbolt tree page");
         }
 
-        // The children are read into the same memory. A database has thousands of branches: theirs is used again.
+        // Copy the branch, because its children are read into the same buffer. Pool the copies, because there are thousands of branches.
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);
@@ -202,7 +207,7 @@ internal sealed class BoltDatabase
         bool isItself = BinaryPrimitives.ReadUInt64LittleEndian(_page) == id;
         if (!isItself || length > LongestPage)
         {
-            throw SnapshotDamageException.Malformed(id, isItself ? "is longer than any of etcd's" : "is another one");
+            throw SnapshotDamageException.Malformed(id, isItself ? "is too large for an etcd database" : "has the wrong page ID");
         }
 
         Claim(_used, id + 1, more);
@@ -232,7 +237,7 @@ internal sealed class BoltDatabase
     {
         if (first > _meta.PageCount || count > _meta.PageCount - first)
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageOutOfRange, $"page {first} is named, and there are {_meta.PageCount}")
+            throw new SnapshotDamageException(EtcdSnapshotFault.PageOutOfRange, $"page {first} is out of range ({_meta.PageCount} pages)")
             {
                 Page = (long)first,
             };
@@ -251,6 +256,6 @@ internal sealed class BoltDatabase
         _usedCount += pages == _used ? count : 0;
     }
 
-    /// <param name="Value">The page its tree begins with, or, where that is 0, its only page.</param>
+    /// <param name="Value">The ID of the bucket's root page. If the ID is 0, the bucket's only page follows inline.</param>
     internal sealed record Bucket(string Name, byte[] Value);
 }

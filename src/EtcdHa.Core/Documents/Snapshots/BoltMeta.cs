@@ -2,11 +2,12 @@ using System.Buffers.Binary;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>What a bbolt database says of itself. It says so on its first two pages in turn, so that one is whole when writing the other
-/// was cut.</summary>
-/// <param name="Root">The page that names the buckets.</param>
-/// <param name="Freelist">The first page that lists free ones; null where they are not written down, as etcd has it.</param>
-/// <param name="PageCount">How many pages there are, these two included.</param>
+/// <summary>
+/// The metadata of a bbolt database. bbolt writes it to the first two pages alternately, so one copy stays valid if a write is interrupted.
+/// </summary>
+/// <param name="Root">The root page, which lists the buckets.</param>
+/// <param name="Freelist">The first freelist page, or null if the freelist is not stored. etcd does not store it.</param>
+/// <param name="PageCount">The number of pages, including the two meta pages.</param>
 internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong PageCount, ulong Transaction)
 {
     private const int SmallestPage = 1 << 10;
@@ -16,7 +17,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;
 
-    /// <returns>The newer one that is whole; null when neither is.</returns>
+    /// <returns>The newest valid meta page, or null if neither meta page is valid.</returns>
     public static BoltMeta? Find(Stream stream)
     {
         BoltMeta? found = ReadAt(stream, 0);
@@ -31,7 +32,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
         return found;
     }
 
-    /// <returns>What a page that begins there says; null when it is none of the two, or not whole.</returns>
+    /// <returns>The meta page at this position, or null if there is no valid meta page at this position.</returns>
     public static BoltMeta? ReadAt(Stream stream, long position)
     {
         Span<byte> bytes = stackalloc byte[HeaderLength + SummedLength + sizeof(ulong)];
@@ -56,7 +57,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
             BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]));
     }
 
-    /// <summary>Gives a page that is whole another transaction.</summary>
+    /// <summary>Sets the transaction ID of a valid meta page and updates the page's checksum.</summary>
     public static void Renumber(Span<byte> page, ulong transaction)
     {
         Span<byte> meta = page[HeaderLength..];

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>A page of a bbolt database with those that continue it, and its elements, one after another. What does not fit in it or is not
-/// in order ends it.</summary>
+/// <summary>
+/// Enumerates the elements of a bbolt page, including its overflow pages. Throws on an element that is out of bounds or out of order.
+/// </summary>
 internal ref struct BoltPage
 {
     public const int HeaderLength = 16;
@@ -14,8 +15,8 @@ internal ref struct BoltPage
     private int _next;
     private long _end;
 
-    /// <param name="from">No key is less than this.</param>
-    /// <param name="to">All keys are less than this; empty: no bound.</param>
+    /// <param name="from">The inclusive lower bound for the page's keys.</param>
+    /// <param name="to">The exclusive upper bound for the page's keys, or empty for no bound.</param>
     public BoltPage(ulong id, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
     {
         Id = id;
@@ -38,20 +39,20 @@ internal ref struct BoltPage
     public readonly Kinds Kind => (Kinds)BinaryPrimitives.ReadUInt16LittleEndian(Bytes[8..]);
     public readonly int Count => BinaryPrimitives.ReadUInt16LittleEndian(Bytes[10..]);
 
-    /// <summary>The element's key; of a branch, the first one below the child.</summary>
+    /// <summary>The current element's key. In a branch page, this is the first key in the child's subtree.</summary>
     public ReadOnlySpan<byte> Key { get; private set; }
 
-    /// <summary>The value in a leaf.</summary>
+    /// <summary>The current element's value (leaf pages only).</summary>
     public ReadOnlySpan<byte> Value { get; private set; }
 
-    /// <summary>The page a branch leads to.</summary>
+    /// <summary>The ID of the current element's child page (branch pages only).</summary>
     public ulong Child { get; private set; }
 
-    /// <summary>True when the value in a leaf is a bucket.</summary>
+    /// <summary>Whether the current leaf element is a bucket.</summary>
     public bool IsBucket { get; private set; }
 
-    /// <summary>Goes on to the next element.</summary>
-    /// <exception cref="SnapshotDamageException">It does not fit, or is not in order.</exception>
+    /// <summary>Advances to the next element.</summary>
+    /// <exception cref="SnapshotDamageException">The element is out of bounds or out of order.</exception>
     public bool Next()
     {
         if (_next == Count)
@@ -62,7 +63,7 @@ internal ref struct BoltPage
         int start = HeaderLength + (_next * ElementLength);
         if (start + ElementLength > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "has more elements than room");
+            throw SnapshotDamageException.Malformed(Id, "has an element count that exceeds its capacity");
         }
 
         ReadOnlySpan<byte> element = Bytes[start..];
@@ -92,12 +93,12 @@ internal ref struct BoltPage
         };
     }
 
-    // Each element has its bytes after those of the one before, so that a page is read once whatever it says.
+    // Each element's bytes must follow those of the previous element, so that even a corrupt page is read only once.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "names bytes that are not its own");
+            throw SnapshotDamageException.Malformed(Id, "has an element with an invalid offset or length");
         }
 
         _end = start + length;

@@ -3,7 +3,7 @@ using System.Numerics;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>CRC-32C (Castagnoli), with which etcd hashes its data.</summary>
+/// <summary>CRC-32C (Castagnoli), which etcd uses to hash its data.</summary>
 internal struct Crc32C()
 {
     private uint _state = uint.MaxValue;

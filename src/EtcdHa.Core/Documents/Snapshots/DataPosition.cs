@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>How far a database has come in its cluster's history.</summary>
-/// <param name="Index">The last entry of the Raft log that is in it.</param>
-/// <param name="Term">Of that entry; etcd 3.4 did not write it down.</param>
+/// <summary>A database's position in its cluster's history: revision, Raft index and Raft term.</summary>
+/// <param name="Index">The index of the last Raft log entry that was applied to the database.</param>
+/// <param name="Term">The term of the last applied Raft log entry. etcd 3.4 does not store it.</param>
 internal sealed record DataPosition(long Revision, ulong? Index, ulong? Term)
 {
-    /// <summary>A member whose newest entries were all compacted is at the compaction's revision.</summary>
+    /// <summary>Returns a snapshot's position. If the newest entries were all compacted, the revision is the compaction revision.</summary>
     public static DataPosition Of(EtcdSnapshot snapshot)
         => new(Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0), snapshot.ConsistentIndex, snapshot.Term);
 }

@@ -2,19 +2,19 @@ using System.Buffers.Binary;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>An entry of the bucket <c>key</c>: what became of one key at one revision (etcd: mvcc/revision.go, mvccpb.KeyValue).</summary>
+/// <summary>An entry in the <c>key</c> bucket: the change to one key at one revision (etcd: mvcc/revision.go, mvccpb.KeyValue).</summary>
 internal readonly ref struct EtcdEntry
 {
     private const int RevisionLength = 17;
     private const int WireVarint = 0;
     private const int WireBytes = 2;
 
-    /// <exception cref="SnapshotDamageException">It is none of etcd's.</exception>
+    /// <exception cref="SnapshotDamageException">The bytes are not a valid etcd entry.</exception>
     public EtcdEntry(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record)
     {
         (Revision, IsDeletion) = ReadRevision(revision);
 
-        // Empty after a restore with --bump-revision: it only raises the revision.
+        // A restore with --bump-revision writes an entry with an empty record, which only raises the revision.
         while (!record.IsEmpty)
         {
             ulong tag = Varint(ref record);
@@ -37,11 +37,11 @@ internal readonly ref struct EtcdEntry
     /// <summary>The user's key.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>True when the key was deleted.</summary>
+    /// <summary>Whether the entry is a tombstone, which marks the key as deleted.</summary>
     public bool IsDeletion { get; }
 
-    /// <summary>Reads a revision as etcd writes it: main, underscore, sub, a mark of a deletion.</summary>
-    /// <exception cref="SnapshotDamageException">It is none.</exception>
+    /// <summary>Parses a revision in etcd's format: main revision, underscore, sub revision and an optional tombstone mark.</summary>
+    /// <exception cref="SnapshotDamageException">The bytes are not a valid revision.</exception>
     public static (long Main, bool IsDeletion) ReadRevision(ReadOnlySpan<byte> bytes)
         => bytes.Length is RevisionLength or RevisionLength + 1 && bytes[8] == '_'
             && BinaryPrimitives.ReadInt64BigEndian(bytes) is >= 0 and var main

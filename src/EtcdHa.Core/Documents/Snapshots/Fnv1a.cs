@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>FNV-1a of 64 bits.</summary>
+/// <summary>The 64-bit FNV-1a hash.</summary>
 internal static class Fnv1a
 {
     public static ulong Hash(ReadOnlySpan<byte> data)

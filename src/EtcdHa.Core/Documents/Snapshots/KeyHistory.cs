@@ -3,31 +3,31 @@ using System.Numerics;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>etcd's keys at one revision: how many there are, and which entries of the history are the newest of theirs.</summary>
+/// <summary>Counts etcd's keys at one revision, and finds the newest history entry of each key.</summary>
 internal sealed class KeyHistory
 {
-    // Keys that are told apart in one reading: 24 MB.
+    // The maximum size of the hash table that tracks keys in one pass (24 MB).
     private const int MostSlots = 1 << 21;
 
     private readonly Stream _snapshot;
     private readonly long _revision;
     private readonly CancellationToken _cancellationToken;
 
-    // By the number of the entry: its key was deleted, or written again.
+    // Indexed by entry number. A bit is set if the entry's key was deleted or overwritten.
     private readonly BitArray _outdated;
 
     // A restore with --bump-revision writes an entry with an empty key. etcd indexes and compacts that entry, but no client sees it.
     private bool _hasEmptyKey;
 
-    /// <param name="snapshot">The file; it can seek.</param>
-    /// <param name="entries">How many entries it has; they may be fewer.</param>
-    /// <exception cref="SnapshotDamageException">It is damaged.</exception>
+    /// <param name="snapshot">A seekable stream with the snapshot.</param>
+    /// <param name="entries">An upper bound for the number of entries in the snapshot.</param>
+    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public KeyHistory(Stream snapshot, long revision, long entries, CancellationToken cancellationToken)
     {
         (_snapshot, _revision, _cancellationToken) = (snapshot, revision, cancellationToken);
         _outdated = new BitArray(checked((int)entries));
 
-        // A quarter stays free at least. Where there is no room for all keys, each reading takes its part.
+        // Keep at least a quarter of the hash table free. If the keys do not all fit, split them across several passes.
         int slots = (int)Math.Min(MostSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
         int parts = (int)(entries / (slots / 4 * 3L)) + 1;
         ulong[] hashes = new ulong[slots];
@@ -41,11 +41,12 @@ internal sealed class KeyHistory
 
     private delegate void EntryAction(int number, ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record);
 
-    /// <summary>How many keys there are.</summary>
+    /// <summary>The number of keys that exist at the revision.</summary>
     public long Keys { get; private set; }
 
-    /// <summary>The hash that a member tells of its data at this revision (etcd: mvcc/hash.go, HashKV).</summary>
-    /// <param name="compactRevision">Up to where the member has compacted; it may be later than in the snapshot. Null: not at all.</param>
+    /// <summary>Computes the hash that a member reports for its data at this revision (etcd: mvcc/hash.go, HashKV).</summary>
+    /// <param name="compactRevision">The member's compaction revision, which may be later than the snapshot's. Null if the member has never
+    /// compacted.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public uint Hash(long? compactRevision)
     {
@@ -53,7 +54,7 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // What a compaction takes away is left out, whether it is gone already or not. Without any key it takes nothing away.
+            // Skip the entries that compaction removes, even if they are still in the file. If there are no keys, none are skipped.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -66,7 +67,7 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // A table of the keys' hashes, each with the number of its newest entry; -1: deleted.
+    // Fills a hash table that maps each key's hash to the number of its newest entry, or to -1 if the key is deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>
@@ -102,13 +103,13 @@ internal sealed class KeyHistory
     {
         var database = new BoltDatabase(_snapshot, _cancellationToken);
         BoltDatabase.Bucket keys = database.Buckets().FirstOrDefault(b => b.Name == "key")
-            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it is a bbolt database without etcd's keys");
+            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database without etcd's key bucket");
         int number = 0;
         database.Read(keys, (key, value) =>
         {
             if (number == _outdated.Length)
             {
-                throw new SnapshotDamageException(EtcdSnapshotFault.SealBroken, "it is written to while it is read");
+                throw new SnapshotDamageException(EtcdSnapshotFault.SealBroken, "the file changed while it was being read");
             }
 
             visit(number++, key, value);

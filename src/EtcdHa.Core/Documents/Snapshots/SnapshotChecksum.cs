@@ -2,16 +2,16 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>The SHA-256 that <c>etcdctl snapshot save</c> leaves at a snapshot's end.</summary>
+/// <summary>Verifies the SHA-256 checksum that <c>etcdctl snapshot save</c> appends to a snapshot.</summary>
 internal static class SnapshotChecksum
 {
-    // A database is a multiple of this, so that 32 bytes more are a SHA-256 (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
+    // A database's size is a multiple of this, so 32 extra bytes are a checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // etcdutl hashkv makes one or two.
+    // The most empty transactions to allow for. etcdutl hashkv commits one or two.
     private const int MostTransactions = 4;
 
-    /// <returns>SHA-256 of the whole file in lower-case hex; null when the seal is as etcd left it, else what is wrong.</returns>
+    /// <returns>The SHA-256 of the whole file in lower-case hex, and the problem with the appended checksum (null if it matches).</returns>
     public static (string Sha256, EtcdSnapshotFinding? Finding) Check(Stream snapshot, CancellationToken cancellationToken)
     {
         bool hasChecksum = snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
@@ -22,17 +22,17 @@ internal static class SnapshotChecksum
         byte[] seal = new byte[hasChecksum ? SHA256.HashSizeInBytes : 0];
         snapshot.ReadAtLeast(seal, seal.Length, throwOnEndOfStream: false);
         hash.AppendData(seal);
-        EtcdSnapshotFinding? finding = !hasChecksum ? new(EtcdSnapshotFault.SealMissing, "it has no SHA-256 at its end")
+        EtcdSnapshotFinding? finding = !hasChecksum ? new(EtcdSnapshotFault.SealMissing, "the file has no SHA-256 checksum at its end")
             : found.AsSpan().SequenceEqual(seal) ? null
             : WasOpened(snapshot, length, seal, cancellationToken) ? new(
                 EtcdSnapshotFault.SealOutdated,
-                "a tool has opened it for writing, as etcdutl hashkv does, and changed nothing but the number of its last transaction")
-            : new(EtcdSnapshotFault.SealBroken, "the SHA-256 at its end is not that of its bytes");
+                "a tool such as etcdutl hashkv opened the file for writing and changed only its last transaction ID")
+            : new(EtcdSnapshotFault.SealBroken, "the SHA-256 checksum does not match the file's content");
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
-    // Whether the seal is right when the first two pages are as they were saved. A tool that opens the database for writing writes them
-    // anew, with a higher number, though it changes nothing.
+    // Checks whether the checksum matches after the two meta pages are reverted. A tool that opens the database for writing rewrites
+    // these pages with a higher transaction ID, even if it changes no data.
     private static bool WasOpened(Stream snapshot, long length, byte[] seal, CancellationToken cancellationToken)
     {
         if (BoltMeta.ReadAt(snapshot, 0) is not { } first || BoltMeta.ReadAt(snapshot, first.PageSize) is not { } second
@@ -51,7 +51,7 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // etcd saves its last transaction on the first page, and the one before on the second.
+                // In a saved snapshot, the first meta page has the last transaction ID, and the second has the previous ID.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);
@@ -66,7 +66,7 @@ internal static class SnapshotChecksum
         }
     }
 
-    // Ends early where the file became shorter: its hash is another one then.
+    // Stops early if the file was truncated during the read. The hash then does not match.
     private static void Append(Stream file, long start, long end, IncrementalHash[] hashes, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[Math.Min(end - start, 1 << 20)];

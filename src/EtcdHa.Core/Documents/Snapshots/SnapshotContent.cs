@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Reads etcd's buckets (etcd: server/storage/schema).</summary>
 internal sealed class SnapshotContent
 {
-    // Go's names begin with a small letter, and URLs has three capitals.
+    // etcd's JSON property names start with a lower-case letter and spell "URLs" in capitals.
     private static readonly JsonSerializerOptions AnyCase = new() { PropertyNameCaseInsensitive = true };
 
     private readonly List<EtcdSnapshotMember> _members = [];
@@ -25,10 +25,10 @@ internal sealed class SnapshotContent
     private SnapshotContent(EtcdSnapshot snapshot) => _snapshot = snapshot;
 
     /// <summary>Reads the whole database once.</summary>
-    /// <param name="file">The file; it can seek.</param>
-    /// <param name="snapshot">What is known of it.</param>
-    /// <returns>The same with all that one reading tells.</returns>
-    /// <exception cref="SnapshotDamageException">It is damaged.</exception>
+    /// <param name="file">A seekable stream with the snapshot.</param>
+    /// <param name="snapshot">The facts that are already known about the snapshot.</param>
+    /// <returns>A copy of <paramref name="snapshot"/> with the facts that one pass provides.</returns>
+    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {
         var database = new BoltDatabase(file, cancellationToken);
@@ -56,8 +56,8 @@ internal sealed class SnapshotContent
         };
     }
 
-    /// <summary>Reads only the few pages that tell how far it has come.</summary>
-    /// <exception cref="SnapshotDamageException">One of these is damaged.</exception>
+    /// <summary>Reads only the few pages that hold the database's revision, Raft index and Raft term.</summary>
+    /// <exception cref="SnapshotDamageException">One of these pages is damaged.</exception>
     public static DataPosition ReadPosition(Stream file, CancellationToken cancellationToken)
     {
         var database = new BoltDatabase(file, cancellationToken);
@@ -73,7 +73,7 @@ internal sealed class SnapshotContent
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
         => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
             ? buckets
-            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "it is a bbolt database without etcd's buckets");
+            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database without etcd's buckets");
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 

@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>Reading a snapshot ends here: what is wrong, and where.</summary>
+/// <summary>Stops the reading of a damaged snapshot, and describes the damage and its location.</summary>
 internal sealed class SnapshotDamageException(EtcdSnapshotFault fault, string message) : Exception(message)
 {
-    /// <summary>The page it is about; null where it is not about one.</summary>
+    /// <summary>The damaged page, or null if the damage is not specific to a page.</summary>
     public long? Page { get; init; }
 
     /// <summary>The bucket that was being read.</summary>

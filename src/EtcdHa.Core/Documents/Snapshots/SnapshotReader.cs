@@ -1,12 +1,13 @@
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>Reads a snapshot file and says what it is worth, without etcd's tools: in some passes, with little memory whatever its
-/// size.</summary>
+/// <summary>
+/// Verifies a snapshot file without etcd's tools. It reads the file in several passes and needs little memory at any file size.
+/// </summary>
 internal static class SnapshotReader
 {
-    /// <summary>Checks a snapshot and tells what is in it.</summary>
-    /// <param name="snapshot">The file; it can seek.</param>
-    /// <param name="path">Its path, absolute.</param>
+    /// <summary>Verifies a snapshot and summarizes its content.</summary>
+    /// <param name="snapshot">A seekable stream with the snapshot.</param>
+    /// <param name="path">The absolute path of the snapshot file.</param>
     public static EtcdSnapshot Read(Stream snapshot, string path, CancellationToken cancellationToken)
     {
         (string sha256, EtcdSnapshotFinding? finding) = SnapshotChecksum.Check(snapshot, cancellationToken);

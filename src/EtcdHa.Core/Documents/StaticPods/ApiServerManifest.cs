@@ -2,8 +2,10 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>What an API server's static pod says of its etcd. Flags are read in every form that kube-apiserver takes:
-/// <c>--etcd-servers=x</c>, <c>--etcd-servers x</c>, <c>--etcd_servers=x</c>, in <c>command</c> or <c>args</c>, quoted or not.</summary>
+/// <summary>
+/// The etcd settings in an API server's static pod manifest. Flags are read in every form that kube-apiserver accepts:
+/// <c>--etcd-servers=x</c>, <c>--etcd-servers x</c> and <c>--etcd_servers=x</c>, in <c>command</c> or <c>args</c>, quoted or not.
+/// </summary>
 internal sealed class ApiServerManifest
 {
     public const string CaFileFlag = "etcd-cafile";
@@ -17,13 +19,13 @@ internal sealed class ApiServerManifest
 
     private ApiServerManifest(string text, IReadOnlyList<Flag> flags) => (_text, _flags) = (text, flags);
 
-    /// <summary>The endpoints, of a flag that stands several times all.</summary>
+    /// <summary>The etcd endpoints from all occurrences of <c>--etcd-servers</c>.</summary>
     public IReadOnlyList<string> Servers => ServersOf(_flags.Select(f => (f.Name, f.Value)));
 
-    /// <summary>The value of a flag by its name without dashes; null when it is not given. Of several the last one counts.</summary>
+    /// <summary>The value of a flag (named without leading dashes), or null if it is not set. The last occurrence wins.</summary>
     public string? this[string name] => _flags.LastOrDefault(f => f.Name == name)?.Value;
 
-    /// <returns>Null when no container of it is told of an etcd.</returns>
+    /// <returns>Null if no container in the manifest has <c>--etcd-servers</c>.</returns>
     public static ApiServerManifest? Read(string text)
     {
         try
@@ -39,13 +41,13 @@ internal sealed class ApiServerManifest
         }
     }
 
-    /// <summary>The endpoints that a command line names.</summary>
+    /// <summary>Returns the etcd endpoints in a command line.</summary>
     public static IReadOnlyList<string> ServersOf(IEnumerable<string> arguments)
         => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (Normal(f.Name), f.Value)));
 
-    /// <summary>The manifest with other endpoints, and with flags that it lacks. Everything else stays as it is, byte for byte.</summary>
-    /// <param name="files">Flags that are added where they are not given.</param>
-    /// <returns>Null when the arguments do not stand on a line each: such a file is its author's to change.</returns>
+    /// <summary>Returns the manifest with new etcd endpoints and any missing flags. Everything else is preserved byte for byte.</summary>
+    /// <param name="files">Flags to add if they are not already set.</param>
+    /// <returns>Null if the arguments are not on separate lines. Such a file must be edited by hand.</returns>
     public string? With(IReadOnlyList<string> servers, IReadOnlyList<(string Name, string Value)> files)
     {
         string[] lines = _text.Split('\n');
@@ -70,7 +72,7 @@ internal sealed class ApiServerManifest
     private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
         => [.. flags.Where(f => f.Name == ServersFlag).SelectMany(f => f.Value.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
-    // A word that stands on a line of its own behind a dash, as it is written there.
+    // Splits the source line around an argument. Returns null unless the argument is a list item on its own line.
     private static (string Before, string Source, string After)? SourceOf(string[] lines, YamlScalar word)
     {
         string line = lines[word.Line - 1];
@@ -81,7 +83,7 @@ internal sealed class ApiServerManifest
         return source is null || before.Trim() != "-" ? null : (before, source, rest[source.Length..]);
     }
 
-    // Names as kube-apiserver compares them, which takes a_b for a-b.
+    // Normalizes flag names as kube-apiserver does, which treats a_b as a-b.
     private static IEnumerable<Flag> FlagsOf(YamlScalar[] words)
     {
         for (int i = 0; i < words.Length; i++)
@@ -104,6 +106,6 @@ internal sealed class ApiServerManifest
 
     private static YamlTree? Field(YamlTree? tree, string name) => ManifestDifference.Field(tree, name);
 
-    /// <param name="Words">One, or the name and the value.</param>
+    /// <param name="Words">The flag's arguments: one for <c>--name=value</c>, two for <c>--name value</c>.</param>
     private sealed record Flag(string Name, string Value, IReadOnlyList<YamlScalar> Words);
 }

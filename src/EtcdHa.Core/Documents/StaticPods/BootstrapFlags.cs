@@ -2,14 +2,17 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>The flags that etcd reads in a member's first start only: who its peers were then (etcd:
-/// server/etcdserver, bootstrapWithWAL).</summary>
+/// <summary>
+/// The <c>--initial-cluster*</c> flags, which etcd reads only on a member's first start (etcd: server/etcdserver, bootstrapWithWAL).
+/// </summary>
 internal static class BootstrapFlags
 {
     private const string Flags = "    - --initial-cluster";
 
-    /// <summary>The manifest that a host should have. The host keeps its own if only these flags or the order of flags differ, because a
-    /// restart would change nothing. These flags differ in clusters whose members have changed.</summary>
+    /// <summary>
+    /// Returns the manifest that a host should have. The host keeps its existing manifest if only the bootstrap flags or the flag order
+    /// differ, because a restart would change nothing. The bootstrap flags differ after a cluster's membership has changed.
+    /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)
     {
@@ -25,7 +28,7 @@ internal static class BootstrapFlags
             : desired;
     }
 
-    /// <summary>True if two manifests differ at most in these flags and in the order of flags.</summary>
+    /// <summary>Checks whether two manifests are equal apart from the bootstrap flags and the flag order.</summary>
     public static bool DifferAtMost(string desired, string found) => Rest(FlagOrder.Like(desired, found)).SequenceEqual(Rest(found));
 
     private static IEnumerable<string> Rest(string manifest)

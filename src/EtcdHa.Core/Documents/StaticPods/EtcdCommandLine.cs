@@ -1,8 +1,10 @@
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>The settings an etcd runs with, in whatever form they were given: <c>--name=x</c>, <c>--name x</c>, <c>-name=x</c>,
-/// <c>ETCD_NAME=x</c>, or a configuration file. As in etcd a file takes the place of all others, and a flag goes before the environment
-/// (server/etcdmain/config.go).</summary>
+/// <summary>
+/// The effective settings of an etcd process, from any source: <c>--name=x</c>, <c>--name x</c>, <c>-name=x</c>, <c>ETCD_NAME=x</c> or a
+/// configuration file. As in etcd, a configuration file replaces all other sources, and flags override environment variables
+/// (server/etcdmain/config.go).
+/// </summary>
 internal sealed class EtcdCommandLine
 {
     public const string ConfigFile = "config-file";
@@ -12,23 +14,26 @@ internal sealed class EtcdCommandLine
 
     private EtcdCommandLine(Dictionary<string, string> settings) => _settings = settings;
 
-    /// <summary>A setting by the flag's name without dashes; null when it is not given. Of several flags the last one counts.</summary>
+    /// <summary>The value of a setting (the flag name without leading dashes), or null if it is not set. The last flag wins.</summary>
     public string? this[string name] => _settings.GetValueOrDefault(name);
 
-    /// <summary>True when these settings turn on <c>--force-new-cluster</c>.</summary>
+    /// <summary>Whether these settings turn on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => IsOn(this[ForceNewCluster]);
 
-    /// <summary>True when a command line turns on <c>--force-new-cluster</c>. A Boolean flag has a value only after an equals
-    /// sign.</summary>
+    /// <summary>
+    /// Checks whether a command line turns on <c>--force-new-cluster</c>. A Boolean flag takes a value only after an equals sign.
+    /// </summary>
     public static bool ForcesNewClusterIn(IEnumerable<string> arguments)
         => IsOn(arguments.SelectMany(word => Flags([word])).LastOrDefault(flag => flag.Name == ForceNewCluster).Value);
 
-    /// <summary>The same settings with host paths in place of container paths.</summary>
+    /// <summary>Returns these settings with host paths instead of container paths.</summary>
     public EtcdCommandLine OnHost(PodVolumes volumes)
         => new(_settings.ToDictionary(s => s.Key, s => volumes.Resolve(s.Key, s.Value), StringComparer.Ordinal));
 
-    /// <summary>kubeadm's certificatesDir, by the file that <c>--trusted-ca-file</c> names; null where that is no place of
-    /// kubeadm's.</summary>
+    /// <summary>
+    /// Derives kubeadm's certificatesDir from the value of <c>--trusted-ca-file</c>. Returns null if the path does not follow kubeadm's
+    /// layout.
+    /// </summary>
     public static string? CertificatesDirectoryOf(string? authorityFile)
     {
         const string AuthorityFile = "/etcd/ca.crt";
@@ -56,8 +61,9 @@ internal sealed class EtcdCommandLine
         return new(flags);
     }
 
-    /// <summary>The flags of a command line in their order, without dashes. A flag without a value is true, as Go's flag package has
-    /// it.</summary>
+    /// <summary>
+    /// Returns the flags of a command line in order, without leading dashes. As in Go's flag package, a flag without a value is true.
+    /// </summary>
     public static IEnumerable<(string Name, string Value)> Flags(IEnumerable<string> arguments)
     {
         string[] words = [.. arguments];

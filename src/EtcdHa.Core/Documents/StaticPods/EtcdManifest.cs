@@ -2,11 +2,13 @@ using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>Writes the static pod manifest of etcd, byte for byte what <c>kubeadm init phase etcd local</c> of the topology's Kubernetes
-/// version writes for <see cref="KubeadmConfigWriter"/>'s configuration (K: phases/etcd/local.go).</summary>
+/// <summary>
+/// Writes the etcd static pod manifest. The output is byte for byte what <c>kubeadm init phase etcd local</c> writes for the topology's
+/// Kubernetes version and the configuration from <see cref="KubeadmConfigWriter"/> (kubeadm phases/etcd/local.go).
+/// </summary>
 internal static class EtcdManifest
 {
-    /// <summary>The text of <c>etcd.yaml</c>, with LF.</summary>
+    /// <summary>Returns the text of <c>etcd.yaml</c>, with LF line endings.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member)
         => EtcdPodWriter.Write(EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member)));

@@ -7,8 +7,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>What kubeadm makes the etcd pod from, with nothing of our own in it: the golden files exercise it with configurations that no
-/// topology yields.</summary>
+/// <summary>
+/// The inputs from which kubeadm builds the etcd pod. This type has no EtcdHa-specific logic, because the golden-file tests use it with
+/// configurations that no topology produces.
+/// </summary>
 internal sealed partial record EtcdPodSpec
 {
     private static readonly TimeSpan DefaultHealthCheckTimeout = TimeSpan.FromMinutes(4);
@@ -18,7 +20,7 @@ internal sealed partial record EtcdPodSpec
     public required string AdvertiseAddress { get; init; }
     public required string Image { get; init; }
 
-    /// <summary>True: flags that etcd 3.6 renamed have their new names.</summary>
+    /// <summary>Whether the flags that etcd 3.6 renamed use their new names.</summary>
     public required bool UsesCurrentFlagNames { get; init; }
 
     public required string DataDirectory { get; init; }
@@ -26,14 +28,14 @@ internal sealed partial record EtcdPodSpec
     public required IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; }
     public required IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init; }
 
-    /// <summary>From the advertise address and kubeadm's port, whatever the extra arguments say: so does kubeadm.</summary>
+    /// <summary>The URL made of the advertise address and port 2379. As in kubeadm, extra arguments do not affect it.</summary>
     public string AdvertiseClientUrl => "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2379);
 
     /// <summary>kubeadm's <c>timeouts.controlPlaneComponentHealthCheck</c>: how long the startup probe may fail.</summary>
     public TimeSpan HealthCheckTimeout { get; init; } = DefaultHealthCheckTimeout;
 
-    /// <summary>What kubeadm makes of a configuration.</summary>
-    /// <param name="kubeadm">kubeadm's own version; null: the configuration's Kubernetes version.</param>
+    /// <summary>Builds the pod specification from a configuration, as kubeadm does.</summary>
+    /// <param name="kubeadm">The version of kubeadm itself, or null to use the configuration's Kubernetes version.</param>
     /// <exception cref="EtcdTopologyException">A version is invalid or unknown.</exception>
     public static EtcdPodSpec Of(KubeadmEtcdConfig config, KubernetesVersion? kubeadm = null)
     {
@@ -46,7 +48,7 @@ internal sealed partial record EtcdPodSpec
         {
             Shape = release.Shapes.At(version.Patch),
 
-            // K: util/config SetNodeRegistrationDynamicDefaults.
+            // Normalized as in kubeadm's util/config SetNodeRegistrationDynamicDefaults.
             NodeName = Said(config.NodeName, nameof(config.NodeName)).Trim().ToLowerInvariant(),
             AdvertiseAddress = Canonical(Said(config.AdvertiseAddress, nameof(config.AdvertiseAddress))),
             Image = $"{repository}/etcd:{tag}",
@@ -59,8 +61,10 @@ internal sealed partial record EtcdPodSpec
         };
     }
 
-    /// <summary>Where the kubelet's probes connect: the first URL of the last listen-metrics-urls (K: util/staticpod
-    /// GetEtcdProbeEndpoint).</summary>
+    /// <summary>
+    /// The endpoint for the kubelet's probes: the first URL in the last listen-metrics-urls argument (kubeadm util/staticpod
+    /// GetEtcdProbeEndpoint).
+    /// </summary>
     public (string Host, int Port, string Scheme) ProbeEndpoint
     {
         get
@@ -77,8 +81,10 @@ internal sealed partial record EtcdPodSpec
         }
     }
 
-    /// <summary>The shell command that was the liveness probe up to 1.15 (K: util/staticpod EtcdProbe). It asks the first URL of
-    /// listen-client-urls, but always at kubeadm's port; a host name, which kubeadm looks up, is taken for loopback.</summary>
+    /// <summary>
+    /// The shell command that was the liveness probe up to 1.15 (kubeadm util/staticpod EtcdProbe). It queries the host of the first
+    /// listen-client-urls URL, always on port 2379. kubeadm resolves a host name, but this property uses loopback instead.
+    /// </summary>
     public string ProbeCommand
     {
         get
@@ -106,17 +112,17 @@ internal sealed partial record EtcdPodSpec
         }
     }
 
-    /// <summary>Sorted by name; of variables with the same name the last one holds.</summary>
+    /// <summary>The environment variables, sorted by name. If several have the same name, the last one wins.</summary>
     public IReadOnlyList<EtcdEnvironmentVariable> Environment =>
         [.. ExtraEnvs.GroupBy(e => e.Name, StringComparer.Ordinal).Select(g => g.Last()).OrderBy(e => e.Name, StringComparer.Ordinal)];
 
-    // K: util/config SetAPIEndpointDynamicDefaults prints the address it read.
+    // kubeadm parses and reformats the address (util/config SetAPIEndpointDynamicDefaults).
     private static string Canonical(string address)
         => IpLiteral.ParseSloppy(address) is IPAddress parsed ? IpLiteral.Format(parsed) : address;
 
     private static string Said(string? value, string name) =>
         value ?? throw new ArgumentException(
-            $"The configuration does not say {name}, and the machine's own is not known here.", nameof(value));
+            $"The configuration does not set {name}, and the host's default is not available.", nameof(value));
 
     private string Loopback => Shape.UsesIPv6Loopback && IpLiteral.IsIPv6(AdvertiseAddress) ? "::1" : "127.0.0.1";
 
@@ -128,7 +134,7 @@ internal sealed partial record EtcdPodSpec
         string clientUrl = AdvertiseClientUrl;
         string peerUrl = "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2380);
 
-        // Joined, where volumes and probe are concatenated: a slash at its end shows only in those.
+        // kubeadm removes a trailing slash in these flags (path join), but keeps it in the volumes and the probe (concatenation).
         string certificates = CertificatesDirectory.TrimEnd('/') + "/etcd";
         return
         [
@@ -153,7 +159,7 @@ internal sealed partial record EtcdPodSpec
         ];
     }
 
-    // As much of Go's net/url as an etcd URL needs. What it refuses is as good as not given.
+    // The subset of Go's net/url syntax that an etcd URL needs. A URL that does not match is treated as not set.
     [GeneratedRegex(
         @"\A(?<scheme>[A-Za-z][A-Za-z0-9+.-]*)://([^/?#@\s]*@)?(?<host>\[[^\]%\s]*\]|[^:/?#@%\[\]\s]*)(:(?<port>[0-9]*))?([/?#]\P{Cc}*)?\z",
         RegexOptions.CultureInvariant)]

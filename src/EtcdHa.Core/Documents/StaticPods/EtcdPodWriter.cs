@@ -4,8 +4,10 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>The pod as YAML, as kubeadm's serializer writes it: keys in alphabetical order, list items at their parent's indentation,
-/// scalars by go-yaml.</summary>
+/// <summary>
+/// Writes the pod as YAML, as kubeadm's serializer does: keys in alphabetical order, list items at their parent's indentation, and scalars
+/// formatted as in go-yaml.
+/// </summary>
 internal sealed class EtcdPodWriter
 {
     private readonly StringBuilder _text = new();
@@ -141,16 +143,16 @@ internal sealed class EtcdPodWriter
             }
             else if (variable.Value.Length > 0)
             {
-                // The API type omits an empty value.
+                // The Kubernetes API type omits an empty value.
                 Value("      value: ", variable.Value);
             }
         }
     }
 
-    // K: util/staticpod.
+    // Follows kubeadm's util/staticpod.
     private void LivenessProbe(EtcdPodSpec spec)
     {
-        // Without a startup probe it has to wait for etcd itself; the period is left to the API's default.
+        // Without a startup probe, the liveness probe needs a longer initial delay and uses the Kubernetes default period.
         (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
         if (spec.Shape.ListensForMetrics)
         {
@@ -226,7 +228,7 @@ internal sealed class EtcdPodWriter
 
     private void Lines(string lines) => _text.Append(lines).Append('\n');
 
-    // The API type omits a zero.
+    // The Kubernetes API type omits a field whose value is zero.
     private void Number(string field, int number)
     {
         if (number != 0)
@@ -235,7 +237,7 @@ internal sealed class EtcdPodWriter
         }
     }
 
-    // A value that is folded goes on two columns further in than its key, or below itself.
+    // The continuation lines of a folded value are indented two columns past the key. In a list item, they align with the value.
     private void Value(string field, string value)
     {
         string key = field.TrimStart(' ', '-');

@@ -2,12 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>kubeadm's order of flags differs between patch releases, and etcd ignores the order of different flags. The kubelet does not
-/// ignore it: it restarts a pod whose command changes in any way.</summary>
+/// <summary>
+/// Reorders a manifest's flags to avoid needless restarts. kubeadm's flag order differs between patch releases. etcd ignores the order of
+/// different flags, but the kubelet restarts a pod whose command changes in any way.
+/// </summary>
 internal static partial class FlagOrder
 {
-    /// <summary>The desired manifest with its flags in the order of the manifest on a host. The values of a repeated flag keep their
-    /// order, because etcd uses the last one. Flags that the host does not have come last.</summary>
+    /// <summary>
+    /// Returns the desired manifest with its flags in the order of the manifest on a host. The values of a repeated flag keep their order,
+    /// because etcd uses the last one. Flags that the host does not have come last.
+    /// </summary>
     /// <param name="desired">A manifest that this module or kubeadm wrote.</param>
     public static string Like(string desired, string found)
     {
@@ -25,7 +29,7 @@ internal static partial class FlagOrder
         return desired[..flags.Index] + string.Concat(ordered) + desired[(flags.Index + flags.Length)..];
     }
 
-    // Each argument's name, and how often that name came before.
+    // Returns each argument's name and the number of earlier arguments with that name.
     private static List<(string Name, int Occurrence)> Keys(string manifest)
     {
         string[] names = [.. (ManifestDifference.CommandOf(manifest) ?? []).Skip(1).Select(argument => argument.Split('=')[0])];

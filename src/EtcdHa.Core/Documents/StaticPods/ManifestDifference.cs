@@ -2,13 +2,13 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>How a flag or the image differs; null: it is not there.</summary>
+/// <summary>A difference in a flag or in the image between two manifests. A null value means that the flag or image is absent.</summary>
 internal sealed record ManifestDifference(string Name, string? Expected, string? Actual)
 {
     public const string Image = "image";
 
-    /// <summary>In what two manifests differ that can be named; other differences of theirs are not told.</summary>
-    /// <returns>The differences; null when the found one is no manifest of a pod with a command.</returns>
+    /// <summary>Compares the images and flags of two manifests. Other differences are not reported.</summary>
+    /// <returns>The differences, or null if the actual manifest is not a pod with a command.</returns>
     public static IReadOnlyList<ManifestDifference>? Between(string expected, string actual)
         => Read(actual) is { } found && Read(expected) is { } desired
             ?
@@ -18,7 +18,7 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
             ]
             : null;
 
-    /// <summary>In what the flags of two commands differ. Of a flag that stands several times all values count.</summary>
+    /// <summary>Compares the flags of two commands. For a repeated flag, all values are compared.</summary>
     public static IReadOnlyList<ManifestDifference> OfFlags(IEnumerable<string> expected, IEnumerable<string> actual)
     {
         Dictionary<string, string> desired = Flags(expected);
@@ -31,8 +31,10 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
         ];
     }
 
-    /// <summary>Whether two manifests make the same pod. The kubelet compares pods, not texts: a comment, quotes or another order restart
-    /// nothing (kubelet <c>pkg/kubelet/config/common.go</c>, <c>applyDefaults</c>).</summary>
+    /// <summary>
+    /// Checks whether two manifests define the same pod. The kubelet compares parsed pods, so comments, quoting and key order do not cause
+    /// a restart (kubelet <c>pkg/kubelet/config/common.go</c>, <c>applyDefaults</c>).
+    /// </summary>
     public static bool IsSamePod(string one, string other)
     {
         try
@@ -45,10 +47,10 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
         }
     }
 
-    /// <summary>The program and arguments that a manifest starts; null when it is none.</summary>
+    /// <summary>Returns the command and arguments in a manifest, or null if the text is not a pod with a command.</summary>
     public static IReadOnlyList<string>? CommandOf(string manifest) => Read(manifest)?.Command;
 
-    /// <summary>The image that a manifest starts; null when it names none.</summary>
+    /// <summary>Returns the container image in a manifest, or null if the manifest has no image.</summary>
     public static string? ImageOf(string manifest) => Read(manifest)?.Image;
 
     private static string Content(YamlTree tree) => tree switch

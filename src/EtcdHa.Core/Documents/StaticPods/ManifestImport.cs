@@ -5,20 +5,23 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>Makes a topology of the manifests of a running cluster: the one whose own manifests are nearest to them, byte for byte where
-/// kubeadm wrote them of a configuration as the page's. In what they differ <see cref="ManifestDifference"/> tells.</summary>
+/// <summary>
+/// Builds a topology from the manifests of a running cluster. It picks the topology whose generated manifests are closest to the existing
+/// manifests. They match byte for byte if the cluster was built by following the kubeadm guide. <see cref="ManifestDifference"/> reports
+/// any remaining differences.
+/// </summary>
 internal static class ManifestImport
 {
     private const string InitialCluster = "initial-cluster";
     private const string ListenPeerUrls = "listen-peer-urls";
 
-    // What Kubernetes' own images are called, and every mirror of them.
+    // The image name that Kubernetes' etcd images and all their mirrors use.
     private const string ImageName = "/etcd:";
 
-    /// <param name="members">All members of the cluster. What a topology says once and only a founding or a first start looks at is taken
-    /// from the first that says it.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigNotTopology</c> and others of <see cref="KubeadmConfigImport"/>: the cluster
-    /// has what no topology can say.</exception>
+    /// <param name="members">All members of the cluster. Cluster-wide settings that matter only during bootstrap or a first start come from
+    /// the first member that has them.</param>
+    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigNotTopology</c> and other errors of <see cref="KubeadmConfigImport"/>: the
+    /// cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
     {
         ObservedPod[] pods =
@@ -53,7 +56,7 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // Another version may have what this one has not.
+                // Keep trying, because another version may support the rejected setting.
                 refusal ??= e;
             }
         }
@@ -65,7 +68,7 @@ internal static class ManifestImport
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
-    // The lines that only one of the manifests has. The order of different flags does not count.
+    // Counts the lines that only one of the manifests has. The order of different flags is ignored.
     private static int Distance(string written, string found)
     {
         string[] ours = written.Split('\n');
@@ -74,7 +77,8 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Every kubeadm that installs the image, else the newest of each minor; and those that the hosts speak of.
+    // Returns the candidate versions: every kubeadm version that installs this image (if none does, the newest patch of each minor
+    // version), plus the versions found on the hosts.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -97,7 +101,7 @@ internal static class ManifestImport
     private static IEnumerable<string> Apis(KubernetesRelease release, ObservedSettings settings)
         => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
 
-    // Up to v1beta3 a configuration has no field for algorithm and validity.
+    // Up to v1beta3, the configuration has no fields for the key algorithm and the validity periods.
     private static KubeadmEtcdConfig Common(ObservedSettings settings, KubernetesVersion version, string api)
     {
         var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
@@ -117,7 +121,7 @@ internal static class ManifestImport
             : throw Unsayable(member, "image", pod.Image ?? "", "repository/etcd:tag");
     }
 
-    // As etcd knows them, in the order of a manifest that knows all: a cluster that grew has others in each.
+    // Returns the members in etcd's member list, ordered as in the longest initial-cluster. That flag differs in an expanded cluster.
     private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
@@ -148,13 +152,13 @@ internal static class ManifestImport
             Version.Patch);
     }
 
-    /// <summary>A member as a kubeadm configuration would have it.</summary>
-    /// <param name="SharedNames">What stands in every member's certificates.</param>
+    /// <summary>Converts an observed member to a kubeadm configuration.</summary>
+    /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
         public IEnumerable<string> Losses => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
-            $"{Member.Source}: etcd has its settings from {f.Value}. Who the member is and where it listens was taken over; what else the "
-                + "file sets goes into extra arguments, which this module's manifest has in its place.");
+            $"{Member.Source}: etcd reads its settings from {f.Value}. Only the member's identity and listen addresses were imported. Add "
+            + "the file's other settings to the topology as extra arguments, because the generated manifest does not use the file.");
 
         public string? Token => Said(Member, Pod, MemberArguments.InitialClusterToken);
 
@@ -196,8 +200,8 @@ internal static class ManifestImport
                 : throw Unsayable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // One of kubeadm's defaults is an extra argument only if the flag is repeated, or if it stands among the extra arguments. Newer
-        // kubeadms put those after the sorted defaults; in any other order the position means nothing.
+        // A flag that equals a kubeadm default is an extra argument only if it is repeated or appears among the extra arguments. Newer
+        // kubeadm versions put extra arguments after the sorted defaults. In any other flag order, the position has no meaning.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -208,11 +212,11 @@ internal static class ManifestImport
                 && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
         }
 
-        // etcd ends where a variable and a flag say the same: what is a flag in the topology's manifest cannot stay a variable.
+        // etcd exits if a variable and a flag set the same option. So drop variables for which the generated manifest has a flag.
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 
-        // The one that leads to the host of the peer URL; etcd tells others who listen elsewhere, too.
+        // Prefers the client URL on the same host as the peer URL. A member can advertise URLs on other addresses too.
         private string? AdvertisedUrl()
         {
             string? host = MemberUrl.Parse(Member.PeerUrls[0])?.Host;
@@ -220,7 +224,8 @@ internal static class ManifestImport
                 ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
         }
 
-        // Of a member known by a DNS name: where it listens, else the first address of its certificate, which is the host's in kubeadm's.
+        // Returns the IP address in the peer URL. If that URL has a DNS name, returns the listen address, or else the first IP address
+        // in the peer certificate, which is the host's address in certificates from kubeadm.
         private string Address()
         {
             string[] hosts =
@@ -230,13 +235,13 @@ internal static class ManifestImport
                 .. Member.PeerCertSans,
             ];
             return Array.Find(hosts, IsOfHost)
-                ?? throw Unsayable(Member, InitialCluster, Member.PeerUrls[0], "an IP address: etcd listens on addresses only");
+                ?? throw Unsayable(Member, InitialCluster, Member.PeerUrls[0], "an IP address (etcd binds only to IP addresses)");
         }
 
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Without those that kubeadm gives every certificate; what all members have goes last, as in a configuration of the topology's.
+        // Removes the SANs that kubeadm adds by default. SANs that all members share go last, as in a generated configuration.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

@@ -1,36 +1,38 @@
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>A member of a running cluster: what etcd's own list says of it, and its host.</summary>
-/// <param name="Source">Where the manifest is, for messages.</param>
-/// <param name="PeerUrls">By etcd's list.</param>
-/// <param name="ClientUrls">By etcd's list: what the member advertises.</param>
-/// <param name="Manifest">Its text.</param>
+/// <summary>A member of a running cluster, as reported by etcd's member list and by the member's host.</summary>
+/// <param name="Source">The manifest's location, for messages.</param>
+/// <param name="PeerUrls">The peer URLs in etcd's member list.</param>
+/// <param name="ClientUrls">The advertised client URLs in etcd's member list.</param>
+/// <param name="Manifest">The text of the member's static pod manifest.</param>
 internal sealed record ObservedMember(
     string Source, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, string Manifest)
 {
-    /// <summary>What the etcd of it runs with; null: that the manifest says it all.</summary>
+    /// <summary>The effective settings of the member's etcd process, or null if the manifest contains all settings.</summary>
     public EtcdCommandLine? Settings { get; init; }
 
-    /// <summary>The names and addresses in its server certificate.</summary>
+    /// <summary>The SANs in the member's server certificate.</summary>
     public IReadOnlyList<string> ServerCertSans { get; init; } = [];
 
-    /// <summary>The names and addresses in its peer certificate.</summary>
+    /// <summary>The SANs in the member's peer certificate.</summary>
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 }
 
-/// <summary>What manifests do not say of a cluster, and what decides between versions that write the same ones.</summary>
+/// <summary>
+/// Cluster settings that are not in the manifests, and hints for choosing between Kubernetes versions that produce the same manifests.
+/// </summary>
 internal sealed record ObservedSettings
 {
-    /// <summary>The version that was asked for; null: it is looked for.</summary>
+    /// <summary>The Kubernetes version that the user specified, or null to detect the version.</summary>
     public string? KubernetesVersion { get; init; }
 
-    /// <summary>The version that the hosts' kubeadm configuration names; null: none.</summary>
+    /// <summary>The Kubernetes version in the hosts' kubeadm configuration, or null if there is none.</summary>
     public string? ConfiguredVersion { get; init; }
 
-    /// <summary>That configuration's API version; null: none.</summary>
+    /// <summary>The API version of the hosts' kubeadm configuration, or null if there is none.</summary>
     public string? KubeadmApiVersion { get; init; }
 
-    /// <summary>The version of the hosts' kubelets; null: it is not known.</summary>
+    /// <summary>The version of the hosts' kubelets, or null if it is unknown.</summary>
     public string? KubeletVersion { get; init; }
 
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }

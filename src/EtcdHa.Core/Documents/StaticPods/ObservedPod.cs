@@ -5,33 +5,33 @@ using static EtcdHa.Core.Documents.StaticPods.ManifestDifference;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>What a manifest of etcd says, whoever wrote it.</summary>
-/// <param name="Image">The whole image; null: it names none.</param>
-/// <param name="Flags">The flags of its command in their order, without dashes. Paths are host paths.</param>
-/// <param name="Environment">Its variables. Paths are host paths.</param>
-/// <param name="HealthCheckTimeout">How long its startup probe may fail; null: it has none that is kubeadm's.</param>
+/// <summary>A parsed etcd static pod manifest, whether or not kubeadm wrote it.</summary>
+/// <param name="Image">The full image reference, or null if the manifest has none.</param>
+/// <param name="Flags">The command's flags in order, without leading dashes. Paths are host paths.</param>
+/// <param name="Environment">The container's environment variables. Paths are host paths.</param>
+/// <param name="HealthCheckTimeout">How long the startup probe may fail, or null if the pod has no kubeadm-style startup probe.</param>
 internal sealed record ObservedPod(
     string? Image, IReadOnlyList<EtcdNameValue> Flags, IReadOnlyList<EtcdEnvironmentVariable> Environment, TimeSpan? HealthCheckTimeout)
 {
     private const string ProbePeriod = "10";
 
-    /// <summary>Translates its container paths to host paths.</summary>
+    /// <summary>The pod's volumes, which translate container paths to host paths.</summary>
     public required PodVolumes Volumes { get; init; }
 
-    /// <summary>The words of its command, with the script of a shell wrapper split into words.</summary>
+    /// <summary>The words of the container's command, with the script of a shell wrapper split into words.</summary>
     private string[] Words { get; init; } = [];
 
-    /// <summary>Its variables as <c>NAME=value</c>, with container paths.</summary>
+    /// <summary>The environment variables as <c>NAME=value</c>, with container paths.</summary>
     private string[] Variables { get; init; } = [];
 
     /// <summary>The host path of etcd's configuration file; null when the pod names none.</summary>
     public string? ConfigFile => Flags.LastOrDefault(f => f.Name == EtcdCommandLine.ConfigFile)?.Value
         ?? Environment.LastOrDefault(v => ArgumentRules.FlagOf(v.Name) == EtcdCommandLine.ConfigFile)?.Value;
 
-    /// <summary>True when its command or its environment turns on <c>--force-new-cluster</c>.</summary>
+    /// <summary>Whether the pod's command or environment turns on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => EtcdCommandLine.ForcesNewClusterIn(Words) || EtcdCommandLine.Read([], Variables, []).ForcesNewCluster;
 
-    /// <returns>Null when it is no manifest of a pod with a command.</returns>
+    /// <returns>Null if the text is not a manifest of a pod with a command.</returns>
     public static ObservedPod? Read(string manifest)
     {
         if (CommandOf(manifest) is not { } command)
@@ -61,12 +61,12 @@ internal sealed record ObservedPod(
             Volumes = volumes,
             Words = words,
 
-            // Of two variables with one name, the last one counts.
+            // If several variables have the same name, the last one wins.
             Variables = [.. Enumerable.Reverse(variables).Select(v => $"{v.Name}={v.Value}")],
         };
     }
 
-    /// <summary>The settings that etcd gets from this pod. Paths are host paths.</summary>
+    /// <summary>Returns the settings that etcd gets from this pod. Paths are host paths.</summary>
     /// <param name="configLines">The lines of <see cref="ConfigFile"/>.</param>
     public EtcdCommandLine Settings(IEnumerable<string> configLines) => EtcdCommandLine.Read(Words, Variables, configLines).OnHost(Volumes);
 

@@ -52,7 +52,7 @@ internal sealed class PodVolumes
         return "/" + string.Join('/', parts);
     }
 
-    /// <summary>The host path of a container path; null when no hostPath volume contains it.</summary>
+    /// <summary>Returns the host path for a container path, or null if no hostPath volume contains the path.</summary>
     public string? HostPath(string containerPath)
     {
         string path = Normalize(containerPath.StartsWith('/') ? containerPath : $"{_workingDirectory}/{containerPath}");
@@ -61,14 +61,16 @@ internal sealed class PodVolumes
         return source is null ? null : Normalize($"{source}/{path[mount.Length..]}");
     }
 
-    /// <summary>The value of an etcd flag, as a host path if the flag names a file or a directory. A data directory outside the volumes is
-    /// marked, so that it never equals a host path.</summary>
+    /// <summary>
+    /// Returns the value of an etcd flag, as a host path if the flag names a file or a directory. A data directory outside the volumes gets
+    /// a suffix, so that it never equals a host path.
+    /// </summary>
     public string Resolve(string flag, string value)
     {
         bool isPath = flag.EndsWith("-file", StringComparison.Ordinal) || flag.EndsWith("-dir", StringComparison.Ordinal);
         return !isPath || value.Length == 0 ? value : HostPath(value) ?? (flag == "data-dir" ? value + NotOnHost : value);
     }
 
-    /// <summary>False for a data directory that <see cref="Resolve"/> found in no hostPath volume.</summary>
+    /// <summary>Checks whether a data directory returned by <see cref="Resolve"/> is in a hostPath volume.</summary>
     public static bool IsOnHost(string resolved) => !resolved.EndsWith(NotOnHost, StringComparison.Ordinal);
 }

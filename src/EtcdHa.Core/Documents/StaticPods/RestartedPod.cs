@@ -8,7 +8,7 @@ internal static class RestartedPod
 {
     public const string Annotation = "kubectl.kubernetes.io/restartedAt";
 
-    /// <summary>The manifest with the annotation set to a time. All other lines stay as they are.</summary>
+    /// <summary>Returns the manifest with the restart annotation set to the specified time. All other lines are unchanged.</summary>
     /// <returns>Null if the manifest's metadata is not in YAML block style.</returns>
     public static string? Annotate(string manifest, DateTimeOffset now)
     {

@@ -2,13 +2,15 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>A private key of the staging folder, without the key.</summary>
+/// <summary>The hash and public part of a private key in the staging folder. It contains no secret.</summary>
 /// <param name="Sha256">SHA-256 of the file, lower-case hex.</param>
 internal sealed record StagedKey(string Sha256, CertificateKey Key);
 
-/// <summary>What is expected of a member's host beyond the names on the page's list; what the staging folder no longer holds is null or
-/// absent.</summary>
-/// <param name="IncludesCaKey">True if the host must have the CA key, or may have it.</param>
+/// <summary>
+/// The expected content of the files that the kubeadm guide lists for a member's host. A value is null or absent if the staging folder no
+/// longer has the file.
+/// </summary>
+/// <param name="IncludesCaKey">Whether the host must have the CA key, or may have it.</param>
 /// <param name="CaSha256">SHA-256 of the staged ca.crt, lower-case hex.</param>
 internal sealed record ExpectedFiles(
     string? StagingPath,
@@ -17,6 +19,8 @@ internal sealed record ExpectedFiles(
     string? CaSha256,
     IReadOnlyDictionary<string, StagedKey> Keys)
 {
-    /// <summary>True if the topology does not name the CA key's host, so that a host is valid with the key and without it.</summary>
+    /// <summary>
+    /// Whether the host is valid both with and without the CA key, because the topology does not name the host that keeps the key.
+    /// </summary>
     public bool IsCaKeyOptional { get; init; }
 }

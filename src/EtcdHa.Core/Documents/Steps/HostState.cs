@@ -8,14 +8,14 @@ internal enum PathKind
     /// <summary>A directory, or a link to one.</summary>
     Directory,
 
-    /// <summary>A link to a file, a socket, a device …</summary>
+    /// <summary>Anything else, such as a link to a file, a socket or a device.</summary>
     Other,
 }
 
-/// <summary>A path on a host as it was found.</summary>
-/// <param name="Owner"><c>user:group</c>; empty when absent.</param>
+/// <summary>The observed state of a path on a host.</summary>
+/// <param name="Owner">The owner as <c>user:group</c>. Empty if the path does not exist.</param>
 /// <param name="Sha256">SHA-256 of a file's content in lower-case hex; empty for anything else.</param>
-/// <param name="ModifiedAt">Time of last change of the content, seconds since 1970 by the host's clock.</param>
+/// <param name="ModifiedAt">The modification time, in Unix seconds by the host's clock.</param>
 internal sealed record PathState(PathKind Kind, string Owner, int Mode, string Sha256, long ModifiedAt)
 {
     public static PathState Absent { get; } = new(PathKind.Absent, "", 0, "", 0);
@@ -25,15 +25,15 @@ internal sealed record PathState(PathKind Kind, string Owner, int Mode, string S
 /// <param name="ActiveState"><c>active</c>, <c>activating</c>, <c>failed</c> …</param>
 /// <param name="SubState"><c>running</c>, <c>auto-restart</c> …</param>
 /// <param name="UnitFileState"><c>enabled</c>, <c>disabled</c> …</param>
-/// <param name="StartedAt">When the main process started, seconds since 1970 by the host's clock, rounded up by less than 2; 0 when none
-/// runs.</param>
+/// <param name="StartedAt">The start time of the main process, in Unix seconds by the host's clock, rounded up by less than 2 s. Zero if no
+/// process is running.</param>
 internal sealed record UnitState(
     string LoadState, string ActiveState, string SubState, string UnitFileState, long StartedAt, IReadOnlyList<string> Arguments)
 {
     public bool IsRunning => ActiveState == "active" && SubState == "running";
 }
 
-/// <summary>Everything one look at a host told.</summary>
+/// <summary>The facts from one inspection of a host.</summary>
 internal sealed record HostState(
     string Host,
     string User,
@@ -42,12 +42,12 @@ internal sealed record HostState(
     IReadOnlyDictionary<string, PathState> Paths,
     IReadOnlyDictionary<string, UnitState> Units)
 {
-    /// <summary>The absolute path: <c>~/</c> becomes the home directory.</summary>
+    /// <summary>Returns the absolute path, with <c>~/</c> expanded to the SSH user's home directory.</summary>
     public string Resolve(string path)
         => path == "~" ? Home
             : path.StartsWith("~/", StringComparison.Ordinal) ? Home.TrimEnd('/') + path[1..]
             : path;
 
-    /// <summary><c>user:group</c> of a step's owner.</summary>
+    /// <summary>Returns a step's owner as <c>user:group</c>.</summary>
     public string ResolveOwner(string owner) => owner == HostStep.SshUserOwner ? $"{User}:{Group}" : owner;
 }

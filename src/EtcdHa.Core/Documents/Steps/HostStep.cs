@@ -2,12 +2,14 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>One wanted state on a host: it can be described, compared with what is there (<see cref="StepComparer"/>) and applied
-/// (<c>HostSession</c>). A path that starts with <c>~/</c> lies in the SSH user's home, and <see cref="SshUserOwner"/> as owner is that
-/// user with their group; both are known once the host was looked at.</summary>
+/// <summary>
+/// One piece of desired state on a host. A step can be described, compared with the actual state (<see cref="StepComparer"/>) and applied
+/// (<c>HostSession</c>). A path that starts with <c>~/</c> is in the SSH user's home directory. The owner <see cref="SshUserOwner"/> means
+/// the SSH user and their group. Both are resolved after the host is inspected.
+/// </summary>
 internal abstract record HostStep
 {
-    /// <summary>Owner of files that belong to the user who logs in.</summary>
+    /// <summary>The owner placeholder for files that belong to the SSH user.</summary>
     public const string SshUserOwner = "~";
 
     /// <summary>Owner of everything the kubelet and etcd use.</summary>
@@ -16,57 +18,63 @@ internal abstract record HostStep
     public abstract string Action { get; }
     public abstract string Target { get; }
 
-    /// <summary>What applying it does to an etcd that runs on the host.</summary>
+    /// <summary>The effect of this step on an etcd member that is running on the host.</summary>
     public virtual StepEffect Effect { get; init; }
 }
 
-/// <summary>What a change does to an etcd that runs beside it; the greater one counts.</summary>
+/// <summary>
+/// The effect of a change on an etcd member that is running on the host. If several effects apply, the highest value wins.
+/// </summary>
 internal enum StepEffect
 {
-    /// <summary>Nothing, or nothing before its next handshake.</summary>
+    /// <summary>etcd is not affected, or not until its next TLS handshake.</summary>
     None,
 
-    /// <summary>The kubelet restarts; etcd goes on, as long as the kubelet finds its pod as it was.</summary>
+    /// <summary>The kubelet restarts. etcd keeps running as long as its pod is unchanged.</summary>
     RestartsKubelet,
 
-    /// <summary>The kubelet ends it and starts another one.</summary>
+    /// <summary>The kubelet stops etcd and starts it again.</summary>
     RestartsEtcd,
 
-    /// <summary>Its peers and clients are no longer trusted once it restarts, nor it by them.</summary>
+    /// <summary>
+    /// The CA changes. After its next restart, the member no longer trusts its peers and clients, and they no longer trust the member.
+    /// </summary>
     ReplacesCa,
 }
 
-/// <summary>A directory is there.</summary>
-/// <param name="Enforce">True: an existing one gets this mode and root:root too. False: it stays as it is, as kubeadm leaves it.</param>
+/// <summary>Ensures that a directory exists.</summary>
+/// <param name="Enforce">Whether to also set the mode and the owner root:root on an existing directory. If false, an existing directory is
+/// left unchanged, as in kubeadm.</param>
 internal sealed record DirectoryStep(string Path, int Mode, bool Enforce) : HostStep
 {
     public override string Action => "Create directory";
     public override string Target => Path;
 }
 
-/// <summary>A file is there with this content, owner and mode.</summary>
+/// <summary>Ensures that a file exists with this content, owner and mode.</summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
-/// <param name="StageIn">Directory in which the private staging directory is made. It must be on the same file system as
-/// <paramref name="Path"/> (the file is renamed in), and not be the manifest folder: the kubelet runs every file it finds there.</param>
+/// <param name="StageIn">The directory in which the private staging directory is created. It must be on the same file system as
+/// <paramref name="Path"/>, because the file is moved into place by a rename. It must not be the manifest folder, because the kubelet runs
+/// every file in that folder.</param>
 internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, string Owner, int Mode, string StageIn) : HostStep
 {
     public override string Action => "Place file";
     public override string Target => Path;
 
-    /// <summary>True where it lies in the SSH user's home: root neither writes nor follows anything there.</summary>
+    /// <summary>Whether the file is in the SSH user's home directory. Root never writes files or follows links there.</summary>
     public bool IsInHome => Path.StartsWith("~/", StringComparison.Ordinal);
 
     /// <summary>SHA-256 of the content in lower-case hex.</summary>
     public string Sha256 => Sha256Sum.Of(Content.Span);
 
-    /// <summary>SHA-256 of another content that is as good as this one and is left in place; null if there is none.</summary>
+    /// <summary>The SHA-256 of equivalent content that does not need to be replaced, or null if there is none.</summary>
     public string? EquivalentSha256 { get; init; }
 
-    /// <summary>Whether a file with this SHA-256 needs no change of its content.</summary>
+    /// <summary>Checks whether a file with this SHA-256 already has acceptable content.</summary>
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 
-/// <summary>A file whose content is made in the same run: a plan knows all about it but its bytes. It is compared, never applied.</summary>
+/// <summary>A planned file whose content is generated later in the same run. This step is only compared, never applied.</summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
 internal sealed record PendingFileStep(string Path, string Owner, int Mode) : HostStep
 {
@@ -74,18 +82,21 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
     public override string Target => Path;
 }
 
-/// <summary>A member's data lies aside, with a time stamp. It is decided on by whose the data is; compared, it is as wanted.</summary>
-/// <param name="DataDirectory">The data directory; its <c>member</c> is what is moved.</param>
-/// <param name="LogDirectory">The directory of the write-ahead log; moved, too, where it is not below the data directory.</param>
+/// <summary>
+/// Moves a member's data aside by renaming it with a timestamp. Whether this is needed depends on which cluster and member own the data, so
+/// a comparison always reports this step as unchanged.
+/// </summary>
+/// <param name="DataDirectory">The data directory. Its <c>member</c> subdirectory is moved.</param>
+/// <param name="LogDirectory">The write-ahead log directory. It is also moved if it is outside the data directory.</param>
 internal sealed record MoveAsideStep(string DataDirectory, string LogDirectory) : HostStep
 {
     public override string Action => "Move aside";
     public override string Target => UnixPath.Join(DataDirectory, "member");
 }
 
-/// <summary>A systemd unit runs with the configuration placed for it.</summary>
-/// <param name="ConfiguredBy">Files whose change needs a restart.</param>
-/// <param name="Argument">An argument the main process must have been started with: proof that the drop-in is in force.</param>
+/// <summary>Ensures that a systemd unit is running with its current configuration files.</summary>
+/// <param name="ConfiguredBy">The files that require a restart of the unit when they change.</param>
+/// <param name="Argument">An argument that the main process must have. It shows that the drop-in is in effect.</param>
 internal sealed record UnitStep(string Unit, IReadOnlyList<string> ConfiguredBy, string Argument) : HostStep
 {
     public override string Action => "Restart unit";

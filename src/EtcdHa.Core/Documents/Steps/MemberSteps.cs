@@ -5,20 +5,20 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>One file of a member's certificates directory as it lies in the staging folder.</summary>
+/// <summary>A file for a member's certificates directory, read from the staging folder.</summary>
 internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Content)
 {
     public static bool IsKeyPath(string path) => path.EndsWith(".key", StringComparison.Ordinal);
 }
 
-/// <summary>One file of a member's certificates directory as a plan knows it.</summary>
-/// <param name="Content">The bytes; null while it is still to be made.</param>
+/// <summary>A planned file for a member's certificates directory.</summary>
+/// <param name="Content">The file's content, or null if it has not been generated yet.</param>
 internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
 
-/// <summary>The page's procedure as typed steps: what each of its parts wants on a host.</summary>
+/// <summary>Builds the host steps for each section of the kubeadm guide.</summary>
 internal static class MemberSteps
 {
-    /// <summary>The kubeadm configuration in the SSH user's home, as the page has it.</summary>
+    /// <summary>The path of the kubeadm configuration in the SSH user's home directory, as in the kubeadm guide.</summary>
     public const string KubeadmConfigPath = "~/kubeadmcfg.yaml";
 
     public const string KubeletUnit = "kubelet.service";
@@ -28,9 +28,11 @@ internal static class MemberSteps
     internal const int FileMode = 0x1A4; // 0644
     internal const int PrivateFileMode = 0x180; // 0600
 
-    /// <summary>"Configure the kubelet to be a service manager for etcd": drop-in, KubeletConfiguration where the generation has one,
-    /// running unit.</summary>
-    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: a path is not one of a file, from the root.</exception>
+    /// <summary>
+    /// Returns the steps for "Configure the kubelet to be a service manager for etcd": the drop-in, the KubeletConfiguration (if the
+    /// generation uses one) and the running unit.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: a path is not an absolute file path.</exception>
     public static IReadOnlyList<HostStep> KubeletService(KubeletOptions options, KubeletSettings settings)
     {
         RequireFilePath(options.ConfigPath, KubeletOptions.DefaultConfigPath);
@@ -53,14 +55,16 @@ internal static class MemberSteps
         ];
         return
         [
-            // The configuration's directory is by default one of those before it: one step, one row.
+            // By default, the configuration's directory is already in the list. Remove the duplicate, so that it is reported only once.
             .. directories.DistinctBy(d => d.Path),
             .. files,
             new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),
         ];
     }
 
-    /// <summary>"Copy certificates and kubeadm configs": the pki tree (kubeadm's owner and modes) and kubeadmcfg.yaml.</summary>
+    /// <summary>
+    /// Returns the steps for "Copy certificates and kubeadm configs": the pki tree, with kubeadm's owner and modes, and kubeadmcfg.yaml.
+    /// </summary>
     public static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<StagedFile> pki, string kubeadmConfig)
         => MemberFiles(topology, [.. pki.Select(f => new PlannedFile(f.RelativePath, f.Content))], kubeadmConfig);
 
@@ -80,21 +84,25 @@ internal static class MemberSteps
         ];
     }
 
-    /// <summary>kubeadmcfg.yaml in its place.</summary>
+    /// <summary>Returns the step that writes kubeadmcfg.yaml.</summary>
     internal static FileStep KubeadmConfig(string text)
         => new(KubeadmConfigPath, Utf8(text), HostStep.SshUserOwner, FileMode, "~")
         {
             EquivalentSha256 = Sha256Sum.Of(Utf8(InitialClusterState.Opposite(text))),
         };
 
-    /// <summary>Files of root's below a directory that is there: keys 0600, others 0644.</summary>
+    /// <summary>
+    /// Returns steps that write root-owned files into an existing directory. Keys get mode 0600, and other files get 0644.
+    /// </summary>
     internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files) => files.Select(file => new FileStep(
         UnixPath.Join(root, file.RelativePath), file.Content, HostStep.RootOwner, ModeOf(file.RelativePath), root));
 
     private static int ModeOf(string path) => StagedFile.IsKeyPath(path) ? PrivateFileMode : FileMode;
 
-    /// <summary>"Create the static pod manifests": the data directory and the manifest, as <c>kubeadm init phase etcd local</c> leaves
-    /// them.</summary>
+    /// <summary>
+    /// Returns the steps for "Create the static pod manifests": the data directory and the manifest, as
+    /// <c>kubeadm init phase etcd local</c> creates them.
+    /// </summary>
     /// <param name="manifest">The manifest's text.</param>
     public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest)
         => [.. DataAndManifestDirectories(topology, member), Manifest(manifest)];
@@ -107,18 +115,18 @@ internal static class MemberSteps
         new DirectoryStep(EtcdTopology.DefaultManifestDirectory, PrivateDirectoryMode, Enforce: false),
     ];
 
-    /// <summary>The directory of a member's write-ahead log: beside the database unless an extra argument moves it.</summary>
+    /// <summary>Returns a member's write-ahead log directory. It is inside the data directory unless the wal-dir argument is set.</summary>
     internal static string WalDirectory(EtcdTopology topology, EtcdMember member)
         => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDirectory, "member/wal");
 
-    /// <summary>The manifest in its place.</summary>
+    /// <summary>Returns the step that writes the static pod manifest.</summary>
     internal static FileStep Manifest(string text)
         => new(ManifestPath, Utf8(text), HostStep.RootOwner, PrivateFileMode, UnixPath.Parent(EtcdTopology.DefaultManifestDirectory))
         {
             Effect = StepEffect.RestartsEtcd,
         };
 
-    /// <summary>Where the manifest of a member waits that was stopped: the kubelet does not look there, nor after a reboot.</summary>
+    /// <summary>The path to which a stopped member's manifest is moved. The kubelet ignores this path, even after a reboot.</summary>
     public static string StoppedManifestPath { get; }
         = UnixPath.Join(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), "etcd.yaml.stopped");
 
@@ -128,7 +136,7 @@ internal static class MemberSteps
     private static HostStep File(string path, ReadOnlyMemory<byte>? content, string owner, int mode, string stageIn)
         => content is { } known ? new FileStep(path, known, owner, mode, stageIn) : new PendingFileStep(path, owner, mode);
 
-    /// <summary>The manifest on every host.</summary>
+    /// <summary>The path of the etcd static pod manifest, which is the same on every host.</summary>
     public static string ManifestPath { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "etcd.yaml");
 
     internal static void RequireFilePath(string path, string example)

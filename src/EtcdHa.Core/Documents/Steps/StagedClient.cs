@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>The API servers' client of etcd as the staging folder holds it, found to be right.</summary>
-/// <param name="Files">CA certificate, client certificate and its key, in this order. Never the CA's key.</param>
+/// <summary>The API servers' etcd client credentials, read from the staging folder and validated.</summary>
+/// <param name="Files">The CA certificate, the client certificate and the client key, in this order. The CA key is never included.</param>
 internal sealed record StagedClient(string StagingPath, EtcdMember Member, IReadOnlyList<StagedFile> Files, DateTimeOffset NotAfter)
 {
     /// <summary>When the certificate was written to the staging folder.</summary>

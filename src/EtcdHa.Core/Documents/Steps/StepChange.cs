@@ -1,13 +1,13 @@
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>In what a path differs from the state wanted.</summary>
+/// <summary>The ways in which a path differs from its desired state.</summary>
 [Flags]
 internal enum StepDifference
 {
     None = 0,
     Absent = 1,
 
-    /// <summary>Something else than a regular file is there, such as a link.</summary>
+    /// <summary>The path exists but is not a regular file. For example, it is a link.</summary>
     Kind = 2,
 
     Content = 4,
@@ -15,12 +15,12 @@ internal enum StepDifference
     Mode = 16,
 }
 
-/// <summary>A step compared with what is there.</summary>
-/// <param name="Owner"><c>user:group</c> on this host; null for a unit.</param>
-/// <param name="Reason">Why; empty when nothing is to be done.</param>
+/// <summary>The result of comparing a step with the actual state of a host.</summary>
+/// <param name="Owner">The desired owner as <c>user:group</c> on this host, or null for a unit.</param>
+/// <param name="Reason">The reason for the change. Empty if no change is needed.</param>
 internal sealed record StepChange(HostStep Step, string Path, string? Owner, EtcdChange Change, string Reason)
 {
-    /// <summary>The record that travels the pipeline once the step was applied.</summary>
+    /// <summary>Returns the object that is written to the pipeline after the step is applied.</summary>
     public EtcdStepResult ToResult() => new()
     {
         Action = Step.Action,
@@ -32,17 +32,16 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
         Sha256 = (Step as FileStep)?.Sha256,
     };
 
-    /// <summary>Where the file that is replaced stays, beside its place; null: it goes.</summary>
+    /// <summary>The backup path, in the same directory, for the file that is replaced. Null if no backup is kept.</summary>
     public string? KeptAs { get; init; }
 
-    /// <summary>In what the path differs; nothing for a unit.</summary>
+    /// <summary>The ways in which the path differs from its desired state. None for a unit.</summary>
     public StepDifference Difference { get; init; }
 
-    /// <summary>True when the file will have other bytes than what is there, or than nothing: another owner or mode alone is
-    /// none.</summary>
+    /// <summary>Whether the file is created or its content changes. False if only the owner or mode changes.</summary>
     internal bool HasOtherBytes => (Difference & (StepDifference.Absent | StepDifference.Kind | StepDifference.Content)) != 0;
 
-    /// <summary>The mode wanted, in octal; null for a unit.</summary>
+    /// <summary>The desired mode in octal, or null for a unit.</summary>
     internal string? Mode => Step switch
     {
         FileStep file => Octal(file.Mode),
@@ -51,10 +50,10 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
         _ => null,
     };
 
-    /// <summary>Permission bits as <c>0644</c>.</summary>
+    /// <summary>Formats permission bits in octal, such as <c>0644</c>.</summary>
     internal static string Octal(int mode) => Convert.ToString(mode, 8).PadLeft(4, '0');
 
-    /// <param name="digits">As <c>stat -c %a</c> prints them.</param>
+    /// <param name="digits">The octal digits, as printed by <c>stat -c %a</c>.</param>
     internal static int FromOctal(string digits)
         => digits.Length is > 0 and <= 5 && digits.All(c => c is >= '0' and <= '7') ? Convert.ToInt32(digits, 8) : 0;
 }

@@ -1,10 +1,13 @@
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>Finds what applying steps to a host would change. Pure: the same answer serves a plan, a run and a drift check.</summary>
+/// <summary>
+/// Computes what applying steps to a host would change. It has no side effects, so plans, runs and drift checks all use it.
+/// </summary>
 internal static class StepComparer
 {
-    /// <returns>One change a step, unchanged ones too.</returns>
-    /// <exception cref="EtcdHostException"><c>HostPathBlocked</c>: something of another kind lies at a path.</exception>
+    /// <returns>One result per step, including the steps that change nothing.</returns>
+    /// <exception cref="EtcdHostException"><c>HostPathBlocked</c>: a path has the wrong type, such as a directory instead of a
+    /// file.</exception>
     public static IReadOnlyList<StepChange> Compare(IReadOnlyList<HostStep> steps, HostState state)
     {
         var changes = new List<StepChange>(steps.Count);
@@ -40,7 +43,7 @@ internal static class StepComparer
         return Change(step, step.Path, HostStep.RootOwner, step.Mode, found, difference);
     }
 
-    // What is made anew in this run has no hash yet: its content differs, whatever is there.
+    // A file that is generated in this run has no hash yet, so its content always counts as different.
     private static StepChange Compare(HostStep step, string wantedPath, string wantedOwner, int mode, HostState state, string? sha256)
     {
         PathState found = state.Paths[wantedPath];
@@ -51,10 +54,10 @@ internal static class StepComparer
             PathKind.Directory => throw Blocked(state, path, "file"),
             PathKind.Absent => StepDifference.Absent,
             PathKind.Other => StepDifference.Kind,
-            _ => Differences(found, owner, mode, sha256 ?? "made anew"),
+            _ => Differences(found, owner, mode, sha256 ?? "pending"),
         };
         StepChange change = Change(step, path, owner, mode, found, difference);
-        return sha256 is null && difference.HasFlag(StepDifference.Content) ? change with { Reason = "made anew in this run" } : change;
+        return sha256 is null && difference.HasFlag(StepDifference.Content) ? change with { Reason = "regenerated in this run" } : change;
     }
 
     private static StepChange Compare(UnitStep step, HostState state, List<StepChange> before)
@@ -84,8 +87,8 @@ internal static class StepComparer
             (StepDifference.Absent, "absent"),
             (StepDifference.Kind, "not a regular file"),
             (StepDifference.Content, "content differs"),
-            (StepDifference.Owner, $"owner {found.Owner}, wanted {owner}"),
-            (StepDifference.Mode, $"mode {StepChange.Octal(found.Mode)}, wanted {StepChange.Octal(mode)}"),
+            (StepDifference.Owner, $"owner {found.Owner}, desired {owner}"),
+            (StepDifference.Mode, $"mode {StepChange.Octal(found.Mode)}, desired {StepChange.Octal(mode)}"),
         ];
         EtcdChange change = difference switch
         {

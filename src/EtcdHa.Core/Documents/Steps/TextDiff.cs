@@ -7,10 +7,10 @@ namespace EtcdHa.Core.Documents.Steps;
 /// <summary>The unified diff of two short texts, with three lines of context. Values that look like secrets are hidden.</summary>
 internal static partial class TextDiff
 {
-    // The time grows with the product of the lengths, and nobody reads such a diff.
+    // Diff time grows with the product of the two line counts, and a diff above this limit is too long to be useful.
     private const int MaxLinePairs = 4_000_000;
 
-    /// <summary>The hunks, without file headers; empty when the texts have the same lines.</summary>
+    /// <summary>Returns the hunks without file headers, or an empty string if the texts have the same lines.</summary>
     public static string Unified(string before, string after)
     {
         (string old, string desired) = (Normalize(before), Normalize(after));
@@ -36,8 +36,8 @@ internal static partial class TextDiff
         return text.EndsWith('\n') ? text[..^1] : text;
     }
 
-    // A kubeadm configuration made by hand may hold join tokens and keys; ours never does. The initialClusterToken is no secret.
-    // So may a drop-in: a proxy's password, an environment variable, a header.
+    // A hand-written kubeadm configuration may contain join tokens and keys; a generated one never does. initialClusterToken is not secret.
+    // A drop-in may also contain secrets: a proxy password, an environment variable or an HTTP header.
     private static string WithoutSecret(string line) => Assigned().Replace(Secret().Replace(line, "$1(hidden)"), "(hidden)");
 
     [GeneratedRegex(

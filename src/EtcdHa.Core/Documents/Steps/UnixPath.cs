@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>Paths on the hosts, whatever the workstation's own separator is.</summary>
+/// <summary>Handles Unix paths on the hosts, regardless of the workstation's path separator.</summary>
 internal static class UnixPath
 {
-    /// <summary>The directory a path lies in; <c>/</c> for a path directly below it.</summary>
+    /// <summary>Returns the parent directory of a path. The parent of a top-level path is <c>/</c>.</summary>
     public static string Parent(string path) => path[..Math.Max(1, path.TrimEnd('/').LastIndexOf('/'))];
 
-    /// <summary>A path below a directory.</summary>
+    /// <summary>Joins a directory and a relative path.</summary>
     public static string Join(string directory, string relative) => directory.TrimEnd('/') + "/" + relative;
 }

@@ -8,10 +8,12 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Where the files of a backup are: the snapshot <c>NAME.db</c> and, beside it, the folder <c>NAME.cluster</c> with
-/// <c>backup.json</c>, <c>topology.yaml</c>, <c>ca.crt</c> and <c>manifests/MEMBER.yaml</c>. There is no key among them, but snapshots hold
-/// the cluster's secrets, and manifests may.</summary>
-/// <param name="snapshotPath">The snapshot, absolute.</param>
+/// <summary>
+/// The files of one backup: the snapshot <c>NAME.db</c> and, next to it, the folder <c>NAME.cluster</c> with <c>backup.json</c>,
+/// <c>topology.yaml</c>, <c>ca.crt</c> and <c>manifests/MEMBER.yaml</c>. A backup includes no private key file, but the snapshot contains
+/// the cluster's secrets, and the manifests may contain secrets too.
+/// </summary>
+/// <param name="snapshotPath">The absolute path of the snapshot.</param>
 internal sealed class BackupFiles(string snapshotPath)
 {
     public const string SnapshotExtension = ".db";
@@ -35,8 +37,10 @@ internal sealed class BackupFiles(string snapshotPath)
 
     public bool Exist => File.Exists(snapshotPath) || Directory.Exists(Folder);
 
-    /// <summary>The files of a new backup, by a name that says whose it is, when it was taken, and up to which revision:
-    /// <c>prod-2026-12-23T041731Z-r1234</c>. Another one of the same second ends in <c>-2</c>.</summary>
+    /// <summary>
+    /// Returns the paths for a new backup. The name consists of the cluster name, the time and the revision:
+    /// <c>prod-2026-12-23T041731Z-r1234</c>. If that name is taken, a suffix such as <c>-2</c> is added.
+    /// </summary>
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {
         string cluster = string.Concat(backup.Cluster.Select(c => char.IsLetterOrDigit(c) || c is '.' or '_' ? c : '-')).TrimStart('.');
@@ -51,7 +55,7 @@ internal sealed class BackupFiles(string snapshotPath)
         return files;
     }
 
-    /// <summary>The backups of a folder, newest first.</summary>
+    /// <summary>Returns the backups in a folder, newest first.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static IReadOnlyList<EtcdBackup> FindIn(string folder) =>
     [
@@ -59,19 +63,21 @@ internal sealed class BackupFiles(string snapshotPath)
             .OfType<EtcdBackup>().OrderByDescending(b => (b.Time, b.Revision)),
     ];
 
-    /// <summary>What backups that were interrupted left in a folder a day ago or earlier.</summary>
+    /// <summary>Returns the temporary folders that interrupted backups left behind more than a day ago.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static IReadOnlyList<string> FindLeftovers(string folder, DateTimeOffset now)
         => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))];
 
-    /// <summary>A path for a backup that is being made.</summary>
+    /// <summary>Returns the path of a temporary folder for a backup in progress.</summary>
     public static string NewPart(string folder) => Path.Combine(folder, $".{Guid.NewGuid():N}{PartExtension}");
 
-    /// <summary>Writes what belongs beside a snapshot.</summary>
-    /// <param name="folder">Where; it becomes <see cref="Folder"/>.</param>
-    /// <param name="ca">The CA's certificate; null: no host told it.</param>
-    /// <param name="manifests">Texts by member.</param>
-    /// <exception cref="EtcdStagingException">It cannot be written.</exception>
+    /// <summary>
+    /// Writes the files that accompany a snapshot: the backup record, the topology, the CA certificate and the manifests.
+    /// </summary>
+    /// <param name="folder">The temporary folder, which is later renamed to <see cref="Folder"/>.</param>
+    /// <param name="ca">The CA certificate, or null if it could not be read from any host.</param>
+    /// <param name="manifests">The manifest texts, by member name.</param>
+    /// <exception cref="EtcdStagingException">A file cannot be written.</exception>
     public static void Describe(string folder, EtcdBackup backup, string? ca, IReadOnlyDictionary<string, string> manifests)
     {
         var files = new StagingFiles(folder);
@@ -88,7 +94,7 @@ internal sealed class BackupFiles(string snapshotPath)
         }
     }
 
-    /// <summary>Reads it; null when there is no backup.</summary>
+    /// <summary>Reads the backup. Returns null if the snapshot or its record is missing.</summary>
     public EtcdBackup? Read()
     {
         string? path = new[] { snapshotPath, EncryptedPath }.FirstOrDefault(File.Exists);
@@ -106,7 +112,8 @@ internal sealed class BackupFiles(string snapshotPath)
         long length = new FileInfo(path).Length;
         bool hasChanged = path == snapshotPath ? length != backup.Length : !CanHold(length, backup);
         EtcdSnapshotFinding[] findings = hasChanged
-            ? [new(EtcdSnapshotFault.Truncated, $"it has {length} bytes, and had {backup.Length}")] : [.. backup.Snapshot.Findings];
+            ? [new(EtcdSnapshotFault.Truncated, $"the file has {length} bytes, but the backup recorded {backup.Length}")]
+            : [.. backup.Snapshot.Findings];
         return backup with
         {
             Path = path,
@@ -127,8 +134,10 @@ internal sealed class BackupFiles(string snapshotPath)
         }
     }
 
-    /// <summary>Whether a backup's data is still what etcd wrote. An encrypted backup must have its recorded hash; without a recorded hash
-    /// it cannot be verified.</summary>
+    /// <summary>
+    /// Checks that a backup's data is still what etcd wrote. An encrypted backup must match its recorded hash; without a recorded hash, it
+    /// cannot be verified.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static bool IsComplete(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
     {
@@ -141,7 +150,7 @@ internal sealed class BackupFiles(string snapshotPath)
         return SnapshotReader.Read(file, path, cancellationToken).Integrity == EtcdSnapshotIntegrity.Verified;
     });
 
-    /// <summary>Deletes a backup with all that belongs to it, the data first.</summary>
+    /// <summary>Deletes all files of a backup, starting with the snapshot.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static void Delete(EtcdBackup backup) => Guard(backup.Path, path =>
     {
@@ -152,7 +161,7 @@ internal sealed class BackupFiles(string snapshotPath)
         return DeleteFolder(files.Folder);
     });
 
-    /// <summary>Deletes what an interrupted backup left.</summary>
+    /// <summary>Deletes the temporary folder of an interrupted backup.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static void Delete(string leftover) => Guard(leftover, DeleteFolder);
 
@@ -165,7 +174,7 @@ internal sealed class BackupFiles(string snapshotPath)
         return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
     }
 
-    // CMS is always longer than its content.
+    // A CMS-encrypted file is always longer than its plain content.
     private static bool CanHold(long encryptedLength, EtcdBackup backup) => encryptedLength > backup.Length;
 
     private static bool DeleteFolder(string folder)

@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Which backups stay.</summary>
-/// <param name="Last">How many of the newest; one stays whatever is asked.</param>
-/// <param name="Hourly">Of how many hours that have backups the newest one.</param>
-/// <param name="Daily">The same of days, UTC.</param>
-/// <param name="Weekly">The same of ISO weeks, UTC.</param>
+/// <summary>The retention policy, which decides which backups are kept.</summary>
+/// <param name="Last">The number of most recent backups to keep. At least one is always kept.</param>
+/// <param name="Hourly">The number of hours for which the newest backup is kept. Only hours that have a backup count.</param>
+/// <param name="Daily">Like <paramref name="Hourly"/>, for UTC days.</param>
+/// <param name="Weekly">Like <paramref name="Hourly"/>, for ISO weeks in UTC.</param>
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
-    /// <summary>Those that go; each cluster's are counted by themselves.</summary>
-    /// <param name="isWhole">Reads a backup again that is said to be verified. The newest one that is whole stays whatever is
-    /// asked. If none of a cluster's backups is whole, all of them stay.</param>
+    /// <summary>Returns the backups to delete. The policy applies to each cluster separately.</summary>
+    /// <param name="isWhole">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
+    /// cluster has no intact backup, all of its backups are kept.</param>
     public IReadOnlyList<EtcdBackup> Outdated(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isWhole)
         => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => OutdatedOf([.. g], isWhole))];
 

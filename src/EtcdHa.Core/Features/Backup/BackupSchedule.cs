@@ -6,7 +6,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Has the hosts of a cluster take backups by themselves.</summary>
+/// <summary>Manages the scheduled backups that systemd timers take on the members' hosts.</summary>
 internal sealed class BackupSchedule(ClusterContext context)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
@@ -14,11 +14,11 @@ internal sealed class BackupSchedule(ClusterContext context)
     // A host that is down must not hold up the command for long.
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
 
-    // Longer than systemd lets one take.
+    // Longer than systemd's timeout for one backup.
     private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
 
-    /// <summary>How the backups go: one look at each host, which changes nothing.</summary>
-    /// <param name="patience">When it is cancelled, the hosts that have not answered are Unknown.</param>
+    /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
+    /// <param name="patience">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
     public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
         CancellationToken patience = default)
@@ -55,8 +55,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return recorded;
     }
 
-    /// <summary>Removes timer and script. The backups stay. The topology keeps its schedule until no host has a timer.</summary>
-    /// <returns>The topology afterwards.</returns>
+    /// <summary>Removes the timer and the script, but not the backups. The topology keeps its schedule until no host has a timer.</summary>
+    /// <returns>The updated topology.</returns>
     public async Task<EtcdTopology> UnregisterAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         var failures = new HostFailures(context.Events);
@@ -85,9 +85,9 @@ internal sealed class BackupSchedule(ClusterContext context)
         return context.Topology;
     }
 
-    /// <summary>Records the schedule of timers that were registered before topologies had a schedule.</summary>
+    /// <summary>Copies the schedule of existing timers into the topology. Older topologies did not record a schedule.</summary>
     /// <param name="members">The members whose hosts are queried. A host that does not answer is skipped.</param>
-    /// <returns>The topology with the hosts' schedule, unless it has its own or they have none.</returns>
+    /// <returns>The topology with the hosts' schedule. It is unchanged if it already has a schedule, or if no host has one.</returns>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
         if (current.BackupSchedule is not null)
@@ -104,9 +104,11 @@ internal sealed class BackupSchedule(ClusterContext context)
         return schedule is null ? current : Record(current, schedule);
     }
 
-    /// <summary>Updates the timers after the members changed: each host's turn depends on the list of members. Takes a backup if the hosts
-    /// have none from the last interval. A host that fails is a warning, because the change of the cluster has succeeded.</summary>
-    /// <returns>As <see cref="AdoptAsync"/>.</returns>
+    /// <summary>
+    /// Updates the timers after a membership change, because each host's time slot depends on the member list. Takes a backup if no host
+    /// has one from the last interval. A failure on a host is only a warning, because the membership change has succeeded.
+    /// </summary>
+    /// <returns>The topology, as returned by <see cref="AdoptAsync"/>.</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
@@ -182,13 +184,13 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // A time that is still to come, by a clock that was wrong, must not hide the others'.
+    // A wrong clock can date a backup in the future. Such a backup must not hide the real latest backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsOn ? EtcdBackupScheduleState.Missing
             : found.HasFailed ? EtcdBackupScheduleState.Failing
             : EtcdBackupScheduleState.Ok;
-        string reason = !found.IsOn ? "its timer does not run" : found.Words ?? "it has not run yet";
+        string reason = !found.IsOn ? "the timer is not running" : found.Words ?? "the backup has not run yet";
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
         return new EtcdBackupScheduleHost(member, state, reason)
         {

@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>Installs or removes the hosts' backup timers.</summary>
-/// <param name="schedule">Null removes the timers.</param>
+/// <param name="schedule">The schedule to install, or null to remove the timers.</param>
 internal sealed class BackupScheduleProcedure(
     ClusterContext context, IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings? schedule)
     : Procedure(context)
@@ -17,7 +17,7 @@ internal sealed class BackupScheduleProcedure(
         var backups = new BackupSchedule(Context);
         string files = string.Join(", ", BackupUnits.Paths);
         Phase change = schedule is null
-            ? new("remove-timers", "Remove the timers. The backups stay")
+            ? new("remove-timers", "Remove the timers. Existing backups are kept")
             {
                 Pending = [.. Change.On(members, $"delete {files}"), .. Change.OnWorkstation("update the topology")],
                 Apply = token => ReportAsync(backups.UnregisterAsync(members, token), token),
@@ -31,7 +31,7 @@ internal sealed class BackupScheduleProcedure(
             : $"Back up {Topology} every {GoDuration.Format(schedule.Interval)} with a systemd timer, and keep the last "
                 + $"{schedule.KeepLast}";
 
-        // No member is disrupted, so the hosts that can be reached need not be a majority.
+        // No member is disrupted, so the lock does not need a majority of the hosts.
         return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
     }
 

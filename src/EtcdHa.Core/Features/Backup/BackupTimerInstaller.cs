@@ -5,12 +5,12 @@ using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Installs the topology's backup schedule on one host: the script, the units, and a timer that runs.</summary>
+/// <summary>Installs the topology's backup schedule on one host: writes the script and the systemd units, and starts the timer.</summary>
 internal static class BackupTimerInstaller
 {
     private static readonly TimeSpan EnableTime = TimeSpan.FromMinutes(1);
 
-    /// <summary>What an installation would change: one entry for each step, the timer last.</summary>
+    /// <summary>Returns a query for the changes that an installation would make: one entry per step, with the timer last.</summary>
     public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         IReadOnlyList<HostStep> steps = BackupUnits.Steps(topology, member, schedule);
@@ -22,7 +22,7 @@ internal static class BackupTimerInstaller
         };
     }
 
-    /// <summary>Places the files that differ and starts the timer. Takes no backup.</summary>
+    /// <summary>Writes the files that differ and starts the timer. Takes no backup.</summary>
     /// <returns>False when the host was up to date.</returns>
     public static async Task<bool> InstallAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule, StepTools tools,
@@ -48,8 +48,8 @@ internal static class BackupTimerInstaller
     private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)
     {
         string reason = !found.IsOn ? "the timer is not running or not enabled"
-            : files.Any(c => c.Change != EtcdChange.Unchanged) ? "its files are out of date"
-            : !found.IsLoaded ? "systemd has not loaded its files"
+            : files.Any(c => c.Change != EtcdChange.Unchanged) ? "the timer's files are out of date"
+            : !found.IsLoaded ? "systemd has not loaded the timer's files"
             : "";
         EtcdChange change = reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted;
         var timer = new UnitStep(BackupUnits.Timer, [], "") { Effect = StepEffect.None };

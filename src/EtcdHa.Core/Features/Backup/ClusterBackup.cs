@@ -13,17 +13,19 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Takes a backup of a running cluster: its data, proven, and what it can be built from again. Changes nothing on the
-/// hosts.</summary>
-/// <param name="sources">The members whose data may be taken.</param>
+/// <summary>
+/// Takes a backup of a running cluster: a verified snapshot, and the files needed to rebuild the cluster. Changes nothing on the hosts.
+/// </summary>
+/// <param name="sources">The members from which the snapshot may be taken.</param>
 internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
-    /// <summary>Takes it, whole or not at all.</summary>
-    /// <param name="path">Absolute: the snapshot's file, which ends in <c>.db</c>, or a folder, where it gets a name.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>: of the last member that was
-    /// asked.</exception>
+    /// <summary>Takes a backup. A failure leaves no partial backup behind.</summary>
+    /// <param name="path">An absolute path: either the snapshot file, ending in <c>.db</c>, or a folder in which a name is
+    /// generated.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>: the error of the last member that was
+    /// tried.</exception>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
     public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
     {
@@ -37,12 +39,14 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Brings the newest backups that hosts took by themselves, each as if it had been taken here; also where no etcd answers any
-    /// more. Those that are there already stay as they are; one that fails is told, and the others come.</summary>
-    /// <param name="folder">Absolute.</param>
-    /// <param name="count">How many that are whole.</param>
-    /// <param name="brought">Given each, the newest first.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdScheduledBackupMissing</c>: no host has any.</exception>
+    /// <summary>
+    /// Downloads the newest scheduled backups from the hosts and stores them like backups taken from the workstation. Works even if etcd is
+    /// down. Backups that were downloaded earlier are left unchanged. A failed download is reported and does not stop the others.
+    /// </summary>
+    /// <param name="folder">The absolute path of the destination folder.</param>
+    /// <param name="count">The number of intact backups to download.</param>
+    /// <param name="brought">Receives each backup, newest first.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdScheduledBackupMissing</c>: no host has a scheduled backup.</exception>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
     {
@@ -53,8 +57,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // A time may come from a clock that was wrong, or from a member that the others had left behind: a cluster's latest data has the
-        // highest revision. Hosts may share a folder.
+        // Sort by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member. Remove
+        // duplicate paths, because hosts may share a backup folder.
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
@@ -68,7 +72,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.EtcdScheduledBackupMissing, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // After a restore by hand revisions begin anew: the last backup comes in any case.
+        // A manual restore resets the revision, so always download the most recent backup by time as well.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -88,12 +92,12 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Times are whole seconds. The host reads the revision for the file name before it takes the snapshot.
+            // Backup times have a resolution of one second. The host reads the revision for the file name before it takes the snapshot.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
                 there.Remove(known);
-                context.Events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
+                context.Events.Verbose($"{backup.Path} on {member} was already downloaded: {known.Path}");
                 Report(known);
                 continue;
             }
@@ -101,8 +105,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"{backup.Path} of {member} has the data of another cluster, {backup.ClusterId}. What lies beside it here "
-                    + $"is of the one that its host has now, {current}.");
+                    $"{backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. The topology and manifests "
+                    + $"saved with it describe the current cluster, {current}.");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -123,7 +127,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Without any client's certificate left nobody can be asked, and the backups are there all the same.
+    // Without a usable client certificate etcd cannot be queried, but the backups can still be downloaded.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -179,7 +183,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // The leader has what was committed last. Who serves was asked for a linearizable read just now, and is as good.
+    // Prefer the leader, which has the latest commits. Any healthy member is equally current: it just answered a linearizable read.
     private EtcdQuorumMember[] Order(ClusterView view)
     {
         EtcdQuorumMember[] able =
@@ -190,13 +194,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         ];
         if (able.Length == 0)
         {
-            string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("it does not answer"));
+            string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("etcd does not answer"));
             throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
         }
 
         foreach (string alarm in view.Alarms)
         {
-            context.Events.Warning($"The alarm {alarm} is raised. It is in the backup too, and so in a cluster that is restored from it.");
+            context.Events.Warning($"The alarm {alarm} is active. The backup contains the alarm, and so will a cluster restored from it.");
         }
 
         return able;
@@ -212,7 +216,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             DateTimeOffset time = context.Clock.GetUtcNow();
             if (order[i].Service != EtcdMemberService.Serving)
             {
-                context.Events.Warning($"{member} has no quorum behind it: its data is old where the others went on without it.");
+                context.Events.Warning($"{member} has no quorum. If the other members continued without it, its data is out of date.");
             }
 
             try
@@ -224,8 +228,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.LiveProof == EtcdSnapshotProof.Different;
 
-                // Who does not serve may have old data, which is better than damaged data only. Of two that differ nobody can tell which is
-                // right: then it is the leader's.
+                // An unhealthy member may have stale data, so use it only if this snapshot is damaged. If only two members are healthy and
+                // their data differs, there is no majority, so keep the leader's snapshot.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].Service == EtcdMemberService.Serving)))
@@ -238,7 +242,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             }
             catch (Exception e) when (e is EtcdClusterException or EtcdSshException && i + 1 < order.Length)
             {
-                context.Events.Warning($"{e.Message} {order[i + 1].Member} is asked.");
+                context.Events.Warning($"{e.Message} Trying {order[i + 1].Member} instead.");
             }
         }
     }
@@ -254,7 +258,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, member, "it does not have the checksum that it has there");
+            : throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, member, "its checksum does not match the file on the host");
     }
 
     private async Task<EtcdSnapshot> CheckAsync(
@@ -264,7 +268,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         if (snapshot.LiveProof == EtcdSnapshotProof.Different)
         {
             context.Events.Warning(
-                $"Members do not have the data of {member}, or not the same: a backup of it does not count as verified.");
+                $"The data of {member} differs from that of other members, so its backup is not marked as verified.");
         }
 
         if (snapshot.Findings is [{ } damage, ..])
@@ -286,7 +290,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         Topology = context.Topology,
     };
 
-    // A host that is down must not keep the data from being saved.
+    // A host that is down only causes a warning, because it must not prevent the backup.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         string authorityPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
@@ -322,7 +326,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     {
         if (files.Exist)
         {
-            throw Unwritable(files.SnapshotPath, new IOException("there is a backup already"));
+            throw Unwritable(files.SnapshotPath, new IOException("a backup with this name already exists"));
         }
     }
 

@@ -11,17 +11,22 @@ using Org.BouncyCastle.X509;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Snapshots that only the holder of a private key can read: CMS EnvelopedData (RFC 5652) with AES-256, as <c>openssl cms</c>
-/// reads and writes it. They pass through, whatever their size. Nothing in them tells who wrote them.</summary>
+/// <summary>
+/// Encrypts and decrypts snapshots as CMS EnvelopedData (RFC 5652) with AES-256, compatible with <c>openssl cms</c>. Only the holder of a
+/// recipient's private key can decrypt the file. The data is streamed, so any size works. The files are not signed, so they do not identify
+/// who wrote them.
+/// </summary>
 internal static class EncryptedSnapshot
 {
     private const int BufferBytes = 1024 * 1024;
 
-    /// <summary>Encrypts a snapshot, whole or not at all.</summary>
-    /// <param name="target">A path where nothing is yet.</param>
-    /// <param name="certificatePaths">PEM or DER; each one's key can read the file.</param>
-    /// <param name="progress">Told the bytes that were read.</param>
-    /// <exception cref="EtcdCertificateException"><c>RecipientUnusable</c>: no certificate, or none with an RSA key.</exception>
+    /// <summary>Encrypts a snapshot. A failure leaves no partial file behind.</summary>
+    /// <param name="target">The output file, which must not exist.</param>
+    /// <param name="certificatePaths">The recipients' certificates, in PEM or DER. The private key of any recipient can decrypt the
+    /// file.</param>
+    /// <param name="progress">Receives the number of bytes read so far.</param>
+    /// <exception cref="EtcdCertificateException"><c>RecipientUnusable</c>: a file contains no certificate, or the certificate's key is not
+    /// RSA.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
     public static async Task EncryptAsync(
         string path, string target, IEnumerable<string> certificatePaths, Action<long> progress, CancellationToken cancellationToken)
@@ -50,14 +55,16 @@ internal static class EncryptedSnapshot
         }
     }
 
-    /// <summary>Decrypts a snapshot, whole or not at all: the format does not tell whether it was damaged, the snapshot does.</summary>
-    /// <param name="target">A path where nothing is yet.</param>
-    /// <param name="keyPath">The private key, PEM.</param>
-    /// <param name="passphrase">Of an encrypted key; null: none.</param>
-    /// <param name="progress">Told the bytes that were written.</param>
+    /// <summary>
+    /// Decrypts a snapshot. A failure leaves no partial file behind. CMS does not detect damage, so the decrypted snapshot is checked.
+    /// </summary>
+    /// <param name="target">The output file, which must not exist.</param>
+    /// <param name="keyPath">The private key, in PEM.</param>
+    /// <param name="passphrase">The passphrase of the key, or null if the key is not encrypted.</param>
+    /// <param name="progress">Receives the number of bytes written so far.</param>
     /// <exception cref="EtcdCertificateException"><c>RecipientKeyUnusable</c>.</exception>
-    /// <exception cref="EtcdStagingException"><c>SnapshotNotDecrypted</c>: it is no such file, or not for this key;
-    /// <c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotNotDecrypted</c>: the file is not an encrypted snapshot, or was encrypted for
+    /// another key; <c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
     public static Task DecryptAsync(
         string path, string target, string keyPath, SecureString? passphrase, Action<long> progress, CancellationToken cancellationToken)
     {
@@ -74,7 +81,8 @@ internal static class EncryptedSnapshot
                 }
                 catch (Exception e) when (e is EndOfStreamException or CryptoException)
                 {
-                    throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, "it is cut or damaged") { Subject = path };
+                    throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, "the file is truncated or damaged")
+                    { Subject = path };
                 }
             },
             part =>
@@ -89,9 +97,9 @@ internal static class EncryptedSnapshot
         try
         {
             X509Certificate certificate = new X509CertificateParser().ReadCertificate(File.ReadAllBytes(path))
-                ?? throw new CertificateException("there is no certificate in it");
+                ?? throw new CertificateException("the file contains no certificate");
             return certificate.GetPublicKey() is RsaKeyParameters
-                ? certificate : throw new CertificateException("its key is not RSA, which alone can decrypt");
+                ? certificate : throw new CertificateException("the certificate's key is not RSA, and only RSA keys are supported");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException)
         {
@@ -114,13 +122,13 @@ internal static class EncryptedSnapshot
             }
 
             throw new EtcdCertificateException(
-                EtcdError.RecipientKeyUnusable, path, "there is no private key in PEM in it")
+                EtcdError.RecipientKeyUnusable, path, "the file contains no PEM private key")
             { Subject = path };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {
-            // The parser's own text is left out: it may quote the file.
-            throw new EtcdCertificateException(e, EtcdError.RecipientKeyUnusable, path, "it cannot be read, or not with this passphrase")
+            // The parser's message is omitted, because it may quote the key file.
+            throw new EtcdCertificateException(e, EtcdError.RecipientKeyUnusable, path, "the key is unreadable or the passphrase is wrong")
             {
                 Subject = path,
             };
@@ -132,11 +140,11 @@ internal static class EncryptedSnapshot
         try
         {
             return new CmsEnvelopedDataParser(encrypted).GetRecipientInfos().GetRecipients().Select(r => Open(r, key))
-                .FirstOrDefault(c => c is not null)?.ContentStream ?? throw new CmsException("it is encrypted to other keys");
+                .FirstOrDefault(c => c is not null)?.ContentStream ?? throw new CmsException("the file was encrypted for a different key");
         }
         catch (Exception e) when (e is CmsException or IOException or ArgumentException or InvalidCastException)
         {
-            string why = e is CmsException ? e.Message : "it is no file that Protect-EtcdSnapshot or openssl cms encrypted";
+            string why = e is CmsException ? e.Message : "the file was not encrypted by Protect-EtcdSnapshot or openssl cms";
             throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, why) { Subject = path };
         }
     }
@@ -175,7 +183,7 @@ internal static class EncryptedSnapshot
 
     private sealed class Passphrase(SecureString? secret) : IPasswordFinder
     {
-        // The reader clears it.
+        // PemReader clears the returned array after use.
         public char[]? GetPassword() => secret is null ? null : SecretText.Use(secret, text => text.ToCharArray());
     }
 }

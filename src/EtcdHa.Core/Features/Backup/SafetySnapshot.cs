@@ -13,7 +13,7 @@ internal static class SafetySnapshot
         Apply = apply,
     };
 
-    /// <param name="without">A member whose data must not be taken; null if any member will do.</param>
+    /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
     public static async Task SaveAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {
@@ -29,14 +29,14 @@ internal static class SafetySnapshot
             throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
         }
 
-        context.Events.Verbose($"{source}'s data is saved as {path}.");
+        context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
         foreach (string old in snapshots.Prune(path))
         {
             context.Events.Verbose($"{old}: {EtcdChange.Removed}");
         }
     }
 
-    /// <summary>As <see cref="SaveAsync"/>, with an error that recommends -SkipSnapshot.</summary>
+    /// <summary>Calls <see cref="SaveAsync"/>, and turns a failure into an error that recommends -SkipSnapshot.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {

@@ -8,16 +8,18 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>What an etcd told that was started with a snapshot's data.</summary>
-/// <param name="Version">Of the program, such as <c>3.5.30</c>.</param>
+/// <summary>The values reported by a temporary etcd that was started from a snapshot.</summary>
+/// <param name="Version">The etcd version, such as <c>3.5.30</c>.</param>
 internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Keys);
 
-/// <summary>Starts an etcd of its own with a snapshot's data on a member's host, asks it, has it write, and ends it. The member there does
-/// not notice: the programs are copies of its own, under other names, and do what they do after everybody else. Clients come through a
-/// socket in a folder that only root may enter; for peers, who never come, the kernel chooses a free port of 127.0.0.1.</summary>
+/// <summary>
+/// Starts a temporary etcd from a snapshot on a member's host, tests a read and a write, and stops it. The member is not affected: the
+/// binaries are renamed copies of the member's, and run at the lowest CPU and I/O priority. Clients connect through a Unix socket in a
+/// directory that only root can access. The unused peer listener gets a free port on 127.0.0.1 from the kernel.
+/// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
-    // Programs and log take 200 MB; the rest stays free for whoever else writes there.
+    // The binaries and the log need 200 MB. The rest is left free for other processes that write to the file system.
     private const long SpareBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -25,20 +27,22 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private readonly string _folder = PosixShell.Quote("/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
 
-    /// <param name="hasChecksum">False for a database that has not the checksum at its end that etcd's restore wants.</param>
-    /// <param name="progress">Told the bytes that the host has.</param>
-    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not serve the data, or no etcd runs on
-    /// the host.</exception>
+    /// <param name="hasChecksum">False if the database lacks the trailing checksum that etcd's restore expects.</param>
+    /// <param name="progress">Receives the number of bytes uploaded so far.</param>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not start from the snapshot, or no etcd
+    /// is running on the host.</exception>
     public async Task<BootedSnapshot> RunAsync(
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
-        // Its program runs as root: one that only names the member's directory or has its ports may be anybody's.
-        EtcdProcess own = running.FirstOrDefault(p => p.HoldsData) ?? throw NotBooted("none runs there whose program it could be");
+        // The binary will run as root, so copy it only from the process that holds the member's data. Any user could start a process that
+        // names the data directory or listens on the member's ports.
+        EtcdProcess own = running.FirstOrDefault(p => p.HoldsData)
+            ?? throw NotBooted("the host has no running etcd to copy the binaries from");
         try
         {
             RemoteOutput begun = await session.RunAsync(
-                "get ready for the snapshot", Begin(own.Id, file.Length), ShortTime, cancellationToken);
+                "prepare the snapshot test", Begin(own.Id, file.Length), ShortTime, cancellationToken);
             begun.ThrowIfNotWritten();
             await file.UploadAsync(session, $"{_folder}/snapshot.db", progress, cancellationToken);
             RemoteOutput answer = await session.RunAsync("start etcd with the snapshot", Boot(hasChecksum), LongTime, cancellationToken);
@@ -52,8 +56,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotNotBooted, session.HostName, why) { Subject = member };
 
-    // What a workstation that went away left behind goes a quarter of an hour after its last write; where the host restarted since, with
-    // the next snapshot. The programs are copied before the upload, during which the member may end and another process get its number.
+    // If the workstation disconnects, the host deletes the directory 15 minutes after the last write. If the host reboots first, the next
+    // snapshot test deletes it. The binaries are copied before the upload, because the member may exit during the upload and its process ID
+    // may be reused.
     private string Begin(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + SpareBytes}}
@@ -79,8 +84,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
         """).ReplaceLineEndings("\n");
 
-    // Not "endpoint health": that fails while there is an alarm, which a snapshot may hold. An etcd that is alone need not wait for
-    // its election, and a client that comes before the socket would wait a whole second.
+    // The script avoids "endpoint health", which fails if the snapshot contains an alarm. It shortens the election timeout, because a
+    // single member has no peers to wait for. It waits for the socket, because a client that connects too early waits a full second.
     private string Boot(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         pid= timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
@@ -107,7 +112,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    // Also after Ctrl+C. Where the host is out of reach by now, it does it itself.
+    // Also runs after Ctrl+C. If the host is unreachable by now, its background job deletes the directory later.
     private async Task RemoveAsync()
     {
         try

@@ -3,13 +3,17 @@ using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Saves a running cluster's data as a file, as <c>etcdctl snapshot save</c> does. It holds every secret of the cluster.</summary>
+/// <summary>
+/// Saves a snapshot of a running cluster, like <c>etcdctl snapshot save</c>. The file contains all of the cluster's secrets.
+/// </summary>
 internal static class SnapshotDownload
 {
-    /// <summary>Saves one member's data: a whole file of mode 0600 that has the checksum that etcd sent with it, or none.</summary>
-    /// <param name="path">A path where nothing is yet, in a folder that is there.</param>
-    /// <param name="progress">Told the bytes that came, and the bytes there are.</param>
-    /// <returns>What is in it, and what is wrong with the member's own database.</returns>
+    /// <summary>
+    /// Saves a snapshot of one member with mode 0600. The file is kept only if it is complete and matches the checksum that etcd sent.
+    /// </summary>
+    /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
+    /// <param name="progress">Receives the number of bytes received so far and the total size.</param>
+    /// <returns>A description of the snapshot, including any damage found in the member's database.</returns>
     /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
     public static async Task<EtcdSnapshot> SaveAsync(
@@ -22,12 +26,12 @@ internal static class SnapshotDownload
             file => health.SaveSnapshotAsync(topology, member, file, progress, cancellationToken),
             part =>
             {
-                // Read back: what counts is what the disk has.
+                // Read the file back, to verify what was actually written to disk.
                 using FileStream file = File.OpenRead(part);
                 saved = SnapshotReader.Read(file, path, cancellationToken);
                 return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.SealBroken) ? Task.CompletedTask
                     : throw new EtcdClusterException(
-                        EtcdError.EtcdSnapshotDamaged, member, "it does not have the checksum that came with it");
+                        EtcdError.EtcdSnapshotDamaged, member, "its checksum does not match the checksum that etcd sent");
             });
         return saved!;
     }

@@ -2,12 +2,12 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Writes a snapshot as a file that only its owner can read, whole or not at all.</summary>
+/// <summary>Writes a snapshot file atomically. Only the owner can read the file.</summary>
 internal static class SnapshotFile
 {
-    /// <param name="path">A path where nothing is yet, in a folder that is there.</param>
-    /// <param name="write">Writes it.</param>
-    /// <param name="check">Given the path of what was written; throws where that is not to be kept.</param>
+    /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
+    /// <param name="write">Writes the content to the stream.</param>
+    /// <param name="check">Receives the path of the temporary file, and throws if the file must be discarded.</param>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
     public static async Task WriteAsync(string path, Func<Stream, Task> write, Func<string, Task> check)
     {
@@ -16,7 +16,7 @@ internal static class SnapshotFile
         {
             if (File.Exists(path))
             {
-                throw new IOException("there is a file already");
+                throw new IOException("the file already exists");
             }
 
             try

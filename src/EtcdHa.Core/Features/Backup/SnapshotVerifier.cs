@@ -8,10 +8,10 @@ using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Proves a snapshot: by the members of a running cluster, whose data it is, and by an etcd that starts with it.</summary>
+/// <summary>Verifies a snapshot by comparing it with the members of the running cluster, or by starting a temporary etcd from it.</summary>
 internal static class SnapshotVerifier
 {
-    /// <summary>Reads a snapshot without asking anybody.</summary>
+    /// <summary>Reads a snapshot file without contacting the cluster.</summary>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnreadable</c>.</exception>
     public static EtcdSnapshot Read(string path, CancellationToken cancellationToken)
     {
@@ -19,9 +19,9 @@ internal static class SnapshotVerifier
         return SnapshotReader.Read(file, path, cancellationToken);
     }
 
-    /// <summary>Compares a snapshot's data with each member that serves, at the snapshot's revision.</summary>
-    /// <param name="snapshot">What was read of it.</param>
-    /// <param name="warn">Told when a few members have other data than the others and the snapshot.</param>
+    /// <summary>Compares a snapshot's data with each healthy member, at the snapshot's revision.</summary>
+    /// <param name="snapshot">The result of reading the snapshot file.</param>
+    /// <param name="warn">Receives a warning if a minority of the members differs from the snapshot.</param>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnreadable</c>.</exception>
     public static async Task<EtcdSnapshot> CompareAsync(
         IEtcdClusterClient health, ClusterView view, EtcdSnapshot snapshot, Action<string> warn, CancellationToken cancellationToken)
@@ -47,8 +47,8 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Of the revision it has compacted to, a member tells the hash from before, with a history that the snapshot has no more. etcd
-        // names -1 where nothing was compacted.
+        // For the revision that it has just compacted to, a member returns the hash from before the compaction. That hash covers history
+        // that the snapshot no longer has, so it is ignored. etcd reports the compact revision -1 if it has never compacted.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] told =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -59,7 +59,8 @@ internal static class SnapshotVerifier
         bool areFew = others * 2 < told.Length;
         if (others > 0 && areFew)
         {
-            warn($"{others} of {told.Length} members have other data than the snapshot and the others. Compare-EtcdData names them.");
+            warn($"{others} of {told.Length} members have data that differs from the snapshot and from the other members. "
+                + "Run Compare-EtcdData to find them.");
         }
 
         bool isAhead = newest?.Newest < revision || newest?.CompactRevision < snapshot.CompactRevision;
@@ -72,9 +73,9 @@ internal static class SnapshotVerifier
         };
     }
 
-    /// <summary>Has an etcd started with a snapshot's data on a member's host, and ended again.</summary>
+    /// <summary>Starts a temporary etcd from a snapshot on a member's host, checks its data, and stops it.</summary>
     /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnreadable</c>, <c>SnapshotAuthEnabled</c>.</exception>
-    /// <exception cref="EtcdHostException">As <see cref="SnapshotBoot.RunAsync"/> has them.</exception>
+    /// <exception cref="EtcdHostException">See <see cref="SnapshotBoot.RunAsync"/>.</exception>
     /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
     public static async Task<EtcdSnapshotBoot> BootAsync(
         ClusterHosts hosts, EtcdTopology topology, EtcdMember member, EtcdSnapshot snapshot, RunEvents events,
@@ -100,14 +101,15 @@ internal static class SnapshotVerifier
             Revision = told.Hash.Newest,
             Keys = told.Keys,
             DataHash = told.Hash.Hash,
-            // Before its first key an etcd is at revision 1.
+            // An etcd that has never stored a key is at revision 1.
             IsSameData = told.Hash.Newest == Math.Max(1, RevisionOf(snapshot)) && told.Keys == snapshot.Keys
                 && told.Hash.Hash == HashOf(snapshot, told.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),
         };
     }
 
-    // What an etcd with the snapshot's data tells at its newest revision. Where it has not compacted it says -1.
+    // Returns the hash that an etcd with the snapshot's data would report at its latest revision. A compact revision of -1 means that etcd
+    // has never compacted.
     private static uint? HashOf(EtcdSnapshot snapshot, long compactRevision, CancellationToken cancellationToken)
     {
         if (Math.Max(compactRevision, 0) == (snapshot.CompactRevision ?? 0))

@@ -5,10 +5,12 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Dials every port of a member as clients of two CAs, whose certificates live for an hour and never reach a host. They have no
-/// SANs: a peer's would be compared with where it comes from.</summary>
-/// <param name="staying">Of the CA that stays; null: its key is not here.</param>
-/// <param name="going">Of the CA that goes; null: its key is not here.</param>
+/// <summary>
+/// Connects to a member's client and peer ports with a client certificate from each CA. These certificates are valid for one hour and are
+/// never copied to a host. They have no SANs, because etcd would compare a peer's SANs with its source address.
+/// </summary>
+/// <param name="staying">Credentials signed by the target CA, or null if that CA's key is not in the staging folder.</param>
+/// <param name="going">Credentials signed by the outgoing CA, or null if that CA's key is not in the staging folder.</param>
 internal sealed class CaProbes(
     ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? staying, EtcdClientCredentials? going) : IDisposable
 {
@@ -16,8 +18,8 @@ internal sealed class CaProbes(
 
     public bool AreBoth => staying is not null && going is not null;
 
-    /// <returns>Two rows a port, where both can be tried.</returns>
-    /// <exception cref="EtcdConnectionException">A port does not answer at all, or shows a certificate that is not trusted.</exception>
+    /// <returns>One result for each port and each CA whose key is available.</returns>
+    /// <exception cref="EtcdConnectionException">A port does not answer, or presents an untrusted certificate.</exception>
     public async Task<IReadOnlyList<EtcdAuthorityProbe>> QueryAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -59,7 +61,7 @@ internal sealed class CaProbes(
         }
         catch (EtcdConnectionException)
         {
-            // A port that is closed to us may be open to its host.
+            // A port that the workstation cannot reach may still be reachable from the member's host.
             await using ISshTransport host = await hosts.ConnectAsync(member, limit);
             return await EtcdConnection.IsAcceptedAsync(new EtcdEndpoint(url, host.ConnectAsync), client, limit);
         }

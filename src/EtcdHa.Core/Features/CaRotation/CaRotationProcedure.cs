@@ -4,8 +4,10 @@ using static EtcdHa.EtcdAuthorityPass;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Replaces the CA of a running cluster without an outage, in three passes: trust both CAs, reissue the certificates, remove the
-/// old CA. A rollback is the same list with the two CAs exchanged. <see cref="CaRotator"/> has the actions.</summary>
+/// <summary>
+/// Replaces the CA of a running cluster without an outage, in three passes: trust both CAs, reissue the certificates, remove the old CA. A
+/// rollback runs the same phases with the two CAs swapped. <see cref="CaRotator"/> implements the actions.
+/// </summary>
 internal sealed class CaRotationProcedure(ClusterContext context, RotationRequest request) : Procedure<RotationState>(context)
 {
     private static readonly EtcdPhaseChange[] StagedCaFiles = Change.OnWorkstation("delete pki/etcd/old-ca.* and new-ca.*");
@@ -18,7 +20,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
-    /// <summary>The phases for a state. Pure.</summary>
+    /// <summary>Returns the phases for the observed state. Has no side effects.</summary>
     /// <exception cref="EtcdClusterException"><c>AuthorityPassRefused</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
@@ -40,7 +42,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ProcedurePlan Plan(RotationState state) => new(
         state.HasEnded ? $"Finish the CA rotation of {Topology}"
-            : request.IsRollback ? $"Roll the CA rotation of {Topology} back"
+            : request.IsRollback ? $"Roll back the CA rotation of {Topology}"
             : $"Replace the certificate authority of {Topology}",
         PhasesOf(state))
     {
@@ -57,7 +59,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { Begun: null, HasStagedCa: false }),
         SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, null, token))
             .When(state is { Begun: null, IsLockedOut: false } && !request.SkipSnapshot),
-        new("record-rotation", "Record the rotation on the hosts, so that other commands know about it")
+        new("record-rotation", "Record the rotation on the hosts, so that other commands detect it")
         {
             Preconditions =
             [
@@ -89,7 +91,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected")
         {
-            // The first pass of a rollback lets clients back in, so it must not be held up by this check.
+            // The first pass of a rollback restores access for clients, so this check must not block it.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
@@ -98,14 +100,15 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
             .When(request.Pass == Leaves && state.IsBeforeSigning),
 
-        // An API server must know a CA before that CA signs. During a rollback, all API servers trust the old CA unless it was dropped.
+        // An API server must trust a CA before that CA signs member certificates. During a rollback, all API servers still trust the old
+        // CA, unless it was already removed.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldDropped)),
         new Phase("keep-old-key", "Keep the old CA's key on its host for a rollback")
         {
             Pending = OnMembers($"copy ca.key, if the host has it, to {Rotator.OldKeyPath}"),
             Apply = Rotator.KeepOldKeyAsync,
         }.When(state is { IsBeforeSigning: true, HasOldKey: false } && !request.IsRollback),
-        new("switch-signer", $"Sign with {Target} from now on")
+        new("switch-signer", $"Make {Target} the signing CA")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}, and ca.key on the host that holds it"),
             Apply = token => Rotator.PlaceCaAsync(Leaves, token),
@@ -127,12 +130,12 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
             .When(request.Pass == Drop || state.Begun == Drop),
-        new("remove-outgoing-ca", $"Restart one member at a time with {Target} alone, and verify that it rejects {Outgoing}")
+        new("remove-outgoing-ca", $"Restart one member at a time with only {Target}, and verify that it rejects {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),
             Apply = token => Rotator.TrustAsync(Drop, areCutOff: false, token),
         },
-        CopyToControlPlane("copy-remaining-ca", $"Copy {Target} alone to the control plane", state),
+        CopyToControlPlane("copy-remaining-ca", $"Copy only {Target} to the control plane", state),
 
         // An interrupted replacement of an expired CA resumes here. Its API servers may still trust only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
@@ -140,7 +143,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         DeleteOldKey(),
     ];
 
-    // No client gets through and no quorum can be kept, so all members get the new CA at once.
+    // With an expired CA, the members reject all clients and there is no quorum to protect, so all members get the new CA at once.
     private Phase[] ReplaceExpiredCa(RotationState state) =>
     [
         new("replace-certificates", "Give every member the new CA and new certificates")

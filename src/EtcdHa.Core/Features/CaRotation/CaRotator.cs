@@ -12,14 +12,16 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action does only what is not done yet, judging
-/// by the staging folder and by how the members treat clients of both CAs.</summary>
+/// <summary>
+/// The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action skips work that is already done. It detects this
+/// from the staging folder and from which CAs the members accept.
+/// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
-    // The time that the cluster has to be healthy before a rotation starts.
+    // How long to wait for the cluster to be healthy before a rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
-    // The time that a member has, once it is healthy again, to accept and reject the expected clients.
+    // How long to wait for a healthy member to accept and reject the expected client certificates.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
     private readonly StagingFolder _folder = context.Staging;
@@ -51,13 +53,14 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
         if (isLockedOut)
         {
-            context.Events.Warning($"The certificate authority of {context.Topology} has ended, and the members let nobody in. They get a "
-                + "new one and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
+            context.Events.Warning($"The CA of {context.Topology} has expired, and the members reject all clients. All members will get a "
+                + "new CA and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
         }
         else if (unknown.Count > 0)
         {
-            context.Events.Warning($"Clients that are not known are connected to {context.Topology}: {string.Join(", ", unknown)}. "
-                + "They must trust the CA that stays before it signs, and have a certificate by it before the other one is dropped.");
+            context.Events.Warning($"Unknown clients are connected to {context.Topology}: {string.Join(", ", unknown)}. "
+                + "They must trust the target CA before it signs the members' certificates, and they need a client certificate from it "
+                + "before the outgoing CA is removed.");
         }
 
         return new()
@@ -73,7 +76,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         };
     }
 
-    /// <summary>Waits for an election or a busy member, and refuses a cluster with any other problem.</summary>
+    /// <summary>Waits up to 30 seconds for the cluster to be healthy, for example after an election. Throws if a problem remains.</summary>
     public async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await context.StartPoll(HealthyTimeout).UntilAsync(
@@ -84,7 +87,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Refuses hosts that trust another CA, and members whose certificates could not be reissued later.</summary>
+    /// <summary>Throws if a host trusts an unknown CA, or if a member's certificates could not be reissued later.</summary>
     public async Task RequireReplaceableAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (!state.IsLockedOut)
@@ -99,7 +102,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>: the next pass would cut these clients off.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>: the next pass would lock these clients out.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
         : throw new EtcdClusterException(EtcdError.ClientsUnknown, context.Topology, string.Join(", ", unknownClients));
 
@@ -112,7 +115,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // During a rollback, every client still has what it needs, unless the old CA was dropped.
+        // During a rollback, every client still trusts the old CA, unless it was already removed.
         if (!request.IsRollback || state.WasOldDropped)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -131,12 +134,12 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
         if (OldLeaves(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
         {
-            string why = $"{string.Join(", ", old)}: not signed by the CA that stays, or not served";
+            string why = $"{string.Join(", ", old)}: not signed by the target CA, or not served by etcd yet";
             throw new EtcdClusterException(EtcdError.AuthorityNotProven, old.Key, why);
         }
     }
 
-    /// <summary>Takes the CA's certificate from the hosts. Replacing a CA does not need its key.</summary>
+    /// <summary>Copies the CA certificate from the hosts to the staging folder. Replacing a CA does not require its key.</summary>
     public async Task FetchCaAsync(CancellationToken cancellationToken)
     {
         var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
@@ -148,8 +151,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         if (cas.Length > 0)
         {
             context.Events.Warning(
-                $"The staging folder {context.StagingPath} has no CA. The members' certificates go on working without it until they "
-                + "end; the CA's certificate was taken from the hosts, and its key is not needed for a new CA to take its place.");
+                $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The rotation does "
+                + "not need the old CA's key. The members' certificates keep working until they expire.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
     }
@@ -167,9 +170,11 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm }, context.Clock.GetUtcNow(),
         cancellationToken);
 
-    /// <summary>Makes the members trust the CAs of a pass. etcd reads them only at start, so a member is restarted unless an earlier run
-    /// has done that.</summary>
-    /// <param name="areCutOff">True if no member accepts a client, so that all restart together.</param>
+    /// <summary>
+    /// Makes the members trust the CAs that a pass requires. etcd reads the CA file only at startup, so each member is restarted unless an
+    /// earlier run already restarted it.
+    /// </summary>
+    /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
     public async Task TrustAsync(EtcdAuthorityPass pass, bool areCutOff, CancellationToken cancellationToken)
     {
         await ForEachAsync(RequireOwnCaAsync, cancellationToken);
@@ -197,7 +202,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
         async Task RestartAsync(EtcdMember member, CancellationToken token)
         {
-            context.Events.Progress(member, "Placing the CA and restarting etcd");
+            context.Events.Progress(member, "Writing the CA file and restarting etcd");
             HostSession session = await context.Hosts.OpenAsync(member, token);
             EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
             EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, context.Topology, member, token);
@@ -207,7 +212,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Copies the CAs and the API servers' client certificate, and queries every member from each host.</summary>
+    /// <summary>
+    /// Copies the CAs and the API server client certificate to each control plane host, and queries every member from there.
+    /// </summary>
     public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
     {
         foreach (ControlPlaneHost host in state.ControlPlane)
@@ -220,7 +227,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>Gives the hosts the CA files of a pass, without a restart.</summary>
+    /// <summary>Writes the CA files of a pass to the members' hosts, without restarting etcd.</summary>
     public Task PlaceCaAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
     {
         Enter(pass);
@@ -271,7 +278,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
         await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
 
-        // Last, because the same command starts a new rotation once these files are gone.
+        // Delete these files last: once they are gone, running the command again starts a new rotation.
         await DeleteStagedFiles();
     }
 
@@ -312,7 +319,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return false;
         }
 
-        // By the hosts' clocks, because the workstation's clock may be the wrong one.
+        // Check expiry against the hosts' clocks, because the workstation's clock may be wrong.
         var expired = new ConcurrentBag<bool>();
         await ForEachAsync(async (_, session, token) => expired.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
         return expired.All(has => has);
@@ -332,14 +339,14 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // A member asks itself, and others on their peer port only.
+                    // Ignore the member's connections to itself. Other members connect only to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // One beside a member reaches it from the member's own address.
+                // An API server on a member's host connects from the member's own address, so it must be detected by its process.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -359,7 +366,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         ];
     }
 
-    // The module never takes a key off a host. It only says where the key is.
+    // The module never copies a key from a host. It only reports where the key is.
     private async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
         if (request.IsRollback && !_rotation.HasOldKey)
@@ -369,7 +376,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 {
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
-                        context.Events.Warning($"{session.HostName} has the old CA's key, which the rollback needs, as {_oldKey.Path}.");
+                        context.Events.Warning($"The rollback needs the old CA's key. {session.HostName} has a copy at {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);
@@ -395,7 +402,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // By member; what a process serves counts, too.
+    // Returns, by member name, the certificates that the target CA did not sign or that etcd does not serve yet.
     private ILookup<string, string> OldLeaves(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;
@@ -414,7 +421,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     private RotationVerifier Verifier(EtcdAuthorityPass pass) => new(context, pass, _rotation);
 
-    // In the topology's order.
+    // Reports the results in the order of the topology's members.
     private void Report(IReadOnlyCollection<EtcdAuthorityUpdate> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 

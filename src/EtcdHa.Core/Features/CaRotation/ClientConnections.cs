@@ -6,14 +6,14 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Who is connected to a port of a host, by the kernel's own tables: a minimal host has no ss.</summary>
+/// <summary>Finds the clients that are connected to a port of a host. Reads /proc/net/tcp, because minimal hosts do not have ss.</summary>
 internal static class ClientConnections
 {
-    /// <summary>From where a port of the host is connected to.</summary>
+    /// <summary>Returns a query for the remote addresses that are connected to a local port of the host.</summary>
     public static HostQuery<IReadOnlyList<IPAddress>> Query(int port)
         => Query("from", string.Create(CultureInfo.InvariantCulture, $"[0-9A-F]*:{port:X4} \\([0-9A-F]*\\):[0-9A-F]*"));
 
-    /// <summary>From which of its addresses the host is connected to such a port of others.</summary>
+    /// <summary>Returns a query for the local addresses from which the host is connected to the given remote port.</summary>
     public static HostQuery<IReadOnlyList<IPAddress>> OwnQuery(int port)
         => Query("own", string.Create(CultureInfo.InvariantCulture, $"\\([0-9A-F]*\\):[0-9A-F]* [0-9A-F]*:{port:X4}"));
 
@@ -22,13 +22,14 @@ internal static class ClientConnections
         $"sed -n 's/^ *[0-9]*: {ends} 01 .*/{name}|\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || :",
         answer => [.. answer.Values(name).Select(ListeningSocket.ReadAddress).Distinct()]);
 
-    /// <summary>Addresses of this machine: members are asked from here, too.</summary>
+    /// <summary>Returns the workstation's addresses. The module's own connections to the members come from these.</summary>
     public static IEnumerable<IPAddress> OwnAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 
-    /// <summary>Those that are none of the cluster's own. Pure.</summary>
-    /// <param name="seen">Who is connected, by the member's name.</param>
-    /// <param name="known">Members, control plane, workstation, and whom the operator named.</param>
+    /// <summary>Returns the connected clients that are neither known nor on a loopback address. Has no side effects.</summary>
+    /// <param name="seen">The connected client addresses, each with the name of the member.</param>
+    /// <param name="known">The addresses of the members, the control plane, the workstation, and the clients that the operator
+    /// listed.</param>
     /// <returns>Each address with the members it is connected to.</returns>
     public static IReadOnlyList<(IPAddress Address, IReadOnlyList<string> Members)> Unknown(
         IEnumerable<(string Member, IPAddress Address)> seen, IReadOnlySet<IPAddress> known) =>

@@ -5,8 +5,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>The key of a CA that is being replaced, where a host may have the only copy: it stays on that host, under another name, for as
-/// long as there is a way back.</summary>
+/// <summary>
+/// The backup of the old CA's key on a host. The host may have the only copy, so the key is kept there under another name for as long as a
+/// rollback is possible.
+/// </summary>
 internal sealed class OldCaKey(EtcdTopology topology)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -17,7 +19,7 @@ internal sealed class OldCaKey(EtcdTopology topology)
 
     public Task<bool> IsKeptAsync(HostSession session, CancellationToken cancellationToken) => HasAsync(session, Path, cancellationToken);
 
-    /// <summary>Keeps the CA's key that a host has now, if it has one.</summary>
+    /// <summary>Copies the host's current CA key to <see cref="Path"/>. Does nothing if the host has no CA key.</summary>
     public async Task KeepAsync(HostSession session, CancellationToken cancellationToken)
     {
         if (await HasAsync(session, _key, cancellationToken))

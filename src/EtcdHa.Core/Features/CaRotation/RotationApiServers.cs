@@ -5,7 +5,7 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>The API servers during a CA rotation. An API server reads the etcd CA file only when it starts.</summary>
-/// <param name="hosts">The control plane hosts, inspected.</param>
+/// <param name="hosts">The control plane hosts, which must already have been inspected.</param>
 internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, ClusterContext context)
 {
     private ApiServerHost[] Restartable => [.. hosts.Where(host => host.RestartObstacle is null)];
@@ -15,8 +15,8 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
     /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
     public string OutageNotice => Rollout.OutageNotice;
 
-    /// <summary>Warns about API servers at which the rotation would stop, before it changes anything.</summary>
-    /// <param name="isEtcdHealthy">False if no API server can be expected to be ready.</param>
+    /// <summary>Warns, before anything is changed, about API servers that would block the rotation.</summary>
+    /// <param name="isEtcdHealthy">Whether etcd is healthy. If not, the API servers are not expected to be ready.</param>
     public async Task WarnAsync(bool isEtcdHealthy, CancellationToken cancellationToken)
     {
         foreach (ApiServerHost host in hosts.Where(host => host.Exists))
@@ -42,7 +42,8 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
 
     /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
     /// API server that an interrupted run has restarted is only verified.</summary>
-    /// <exception cref="EtcdHostException">Those of <see cref="ApiServerHost.RestartAsync"/>, and <c>ApiServerLastReady</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>, and the errors of
+    /// <see cref="ApiServerHost.RestartAsync"/>.</exception>
     public async Task RestartAsync(string caFile, CancellationToken cancellationToken)
     {
         HashSet<ApiServerHost> due = [];

@@ -8,21 +8,24 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>The CA's files on hosts while another CA takes its place.</summary>
+/// <summary>Reads and writes the CA files on the hosts during a CA rotation.</summary>
 internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder, StagedRotation rotation, OperationLog log)
 {
-    /// <summary>The CAs that a member trusts.</summary>
+    /// <summary>The path of the CA file that a member trusts.</summary>
     public string OfMember { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
-    /// <summary>The CAs by which an API server trusts members.</summary>
+    /// <summary>The path of the CA file that an API server uses to verify the members.</summary>
     public string OfApiServer { get; } =
         UnixPath.Join(topology.ControlPlaneCertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
-    /// <summary>A file's text; empty when it is not there.</summary>
+    /// <summary>Returns the text of a file on a host, or an empty string if the file does not exist.</summary>
     public static Task<string> ReadAsync(HostSession session, string path, CancellationToken cancellationToken)
         => session.QueryAsync(TextOf(path), cancellationToken);
 
-    /// <summary>Whether the CA that goes has ended, by the host's own clock. Before a rotation that is all a member trusts.</summary>
+    /// <summary>
+    /// Checks whether the outgoing CA has expired according to the host's clock. Before a rotation has started, checks all CAs that the
+    /// member trusts.
+    /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
         HostQuery<string> trusted = TextOf(OfMember);
@@ -34,8 +37,9 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return going.Length > 0 && going.All(ca => ca?.NotAfter.ToUnixTimeSeconds() < answer.Of(clock));
     }
 
-    /// <summary>Whether a host trusts none but the two CAs: one that the staging folder does not know would be dropped with whom it
-    /// signed for.</summary>
+    /// <summary>
+    /// Checks that a host trusts only CAs that the staging folder knows. The rotation would remove any other CA and lock out its clients.
+    /// </summary>
     public async Task<bool> AreOwnAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         string? staged = folder.Files.ReadText(folder.CaCertificatePath);
@@ -43,8 +47,10 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return own.IsSupersetOf(Ids(await ReadAsync(session, path, cancellationToken)));
     }
 
-    /// <summary>Compares a member's host with the staging folder. The CA key goes to the member that the topology names. If the
-    /// topology does not say, the key is replaced only on hosts that have one.</summary>
+    /// <summary>
+    /// Compares the CA files on a member's host with the staging folder. The CA key belongs on the host that the topology names. If the
+    /// topology names none, the key is replaced only on hosts that already have one.
+    /// </summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
@@ -61,7 +67,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return (state, StepComparer.Compare([.. desired], state));
     }
 
-    /// <summary>Places what differs. An etcd that runs reads it when it starts.</summary>
+    /// <summary>Writes the CA files that differ. A running etcd reads them only after a restart.</summary>
     public async Task<EtcdStepResult[]> PlaceAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
         (HostState state, IReadOnlyList<StepChange> changes) = await CompareAsync(member, session, cancellationToken);

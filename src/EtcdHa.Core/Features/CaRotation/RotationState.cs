@@ -2,28 +2,28 @@ using EtcdHa.Core.Features.ControlPlane;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>How far a CA rotation has come, according to the staging folder and the hosts.</summary>
+/// <summary>The progress of a CA rotation, according to the staging folder and the hosts.</summary>
 internal sealed record RotationState
 {
     /// <summary>The pass that was started last; null if no rotation is in progress.</summary>
     public EtcdAuthorityPass? Begun { get; init; }
 
-    /// <summary>True if only the old CA's files in the staging folder are left of a rotation.</summary>
+    /// <summary>Whether the rotation is complete except for deleting the old CA's files from the staging folder.</summary>
     public bool HasEnded { get; init; }
 
-    /// <summary>False if the staging folder was lost, so that the CA's certificate must come from the hosts.</summary>
+    /// <summary>Whether the staging folder has the CA certificate. If not, the certificate must be copied from the hosts.</summary>
     public bool HasStagedCa { get; init; } = true;
 
-    /// <summary>False if the old CA's key is not in the staging folder.</summary>
+    /// <summary>Whether the staging folder has the old CA's key.</summary>
     public bool HasOldKey { get; init; } = true;
 
-    /// <summary>True once a host may have been given the new CA alone.</summary>
+    /// <summary>Whether the old CA may already have been removed from a host.</summary>
     public bool WasOldDropped { get; init; }
 
-    /// <summary>True if the CA that is being replaced has expired.</summary>
+    /// <summary>Whether the CA that is being replaced has expired.</summary>
     public bool IsOutgoingExpired { get; init; }
 
-    /// <summary>True if the members accept no client, because their CA has expired.</summary>
+    /// <summary>Whether the members reject all clients because their CA has expired.</summary>
     public bool IsLockedOut { get; init; }
 
     /// <summary>Connected clients that are neither in the topology nor named by the operator.</summary>
@@ -31,6 +31,6 @@ internal sealed record RotationState
 
     public IReadOnlyList<ControlPlaneHost> ControlPlane { get; init; } = [];
 
-    /// <summary>True until the CA that is to remain has started to sign.</summary>
+    /// <summary>Whether the target CA has not started to sign certificates yet.</summary>
     public bool IsBeforeSigning => Begun is null or EtcdAuthorityPass.Trust;
 }

@@ -6,16 +6,18 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Tries whether members do with clients of the two CAs what they should after a pass of a rotation.</summary>
+/// <summary>Verifies that members accept or reject client certificates from the two CAs as expected after a rotation pass.</summary>
 internal sealed class RotationVerifier(ClusterContext context, EtcdAuthorityPass pass, StagedRotation rotation) : IDisposable
 {
     private readonly CaProbes _probes = Probes(pass, context.Topology, rotation, context.Hosts);
 
-    /// <summary>False when clients of one CA cannot be tried, as its key is not here: whom a member turns away is not seen then.</summary>
+    /// <summary>
+    /// Whether the keys of both CAs are available. If not, the probes cannot show whether a member accepts the CA whose key is missing.
+    /// </summary>
     public bool CanProbeBothCas => _probes.AreBoth;
 
-    /// <summary>Tries it once.</summary>
-    /// <returns>Why it is not so, in words; null: it is.</returns>
+    /// <summary>Probes a member once.</summary>
+    /// <returns>The probe results, and a description of the failure, which is null on success.</returns>
     public async Task<(IReadOnlyList<EtcdAuthorityProbe> Proof, string? Wrong)> TryAsync(
         EtcdMember member, CancellationToken cancellationToken)
     {
@@ -31,7 +33,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdAuthorityPass
         }
     }
 
-    /// <param name="time">How long it may take to become so.</param>
+    /// <param name="time">How long to retry before the verification fails.</param>
     /// <exception cref="EtcdClusterException"><c>AuthorityNotProven</c>.</exception>
     public async Task<IReadOnlyList<EtcdAuthorityProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
     {
@@ -42,7 +44,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdAuthorityPass
 
     public void Dispose() => _probes.Dispose();
 
-    // While certificates are renewed the CA that goes does not matter: on the way back not every member may have come to trust it.
+    // The pass that reissues certificates ignores the outgoing CA: in a rollback, some members may never have trusted it.
     private bool IsWrong(EtcdAuthorityProbe probe) => pass switch
     {
         EtcdAuthorityPass.Trust => !probe.IsAccepted,
@@ -50,7 +52,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdAuthorityPass
         _ => probe.IsAccepted != probe.IsStaying,
     };
 
-    // From the second pass on they trust the CA that stays alone, so that an answer also proves whose certificate is served.
+    // From the second pass on, the probes trust only the target CA, so a successful probe also verifies who signed the served certificate.
     private static CaProbes Probes(EtcdAuthorityPass pass, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
         string trust = pass == EtcdAuthorityPass.Trust ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;

@@ -7,15 +7,17 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-/// <summary>Looks at the certificates of one host, and at what its member serves.</summary>
-/// <param name="limit">Ends the look; what was seen by then is told.</param>
+/// <summary>Inspects the certificate files on one host, and the certificates that its member serves.</summary>
+/// <param name="limit">Stops the inspection. The results collected so far are still reported.</param>
 internal sealed class CertificateInspector(ISshConnector connector, CertificateReview review, OperationLog log, CancellationToken limit)
 {
-    /// <summary>Tells of the files of a member's host and of its ports, also where only one of both can be reached.</summary>
-    /// <param name="place">The member, and what all rows have in common.</param>
-    /// <param name="host">Decides how its host is reached.</param>
-    /// <param name="directFirst">False: the ports are reached through SSH only.</param>
-    /// <exception cref="EtcdHaException">The host could not be looked at.</exception>
+    /// <summary>
+    /// Reports the certificates in a member's files and on its ports. If only the files or only the ports are reachable, reports those.
+    /// </summary>
+    /// <param name="place">A template row with the member and the values that all rows share.</param>
+    /// <param name="host">Resolves the SSH target of the member's host.</param>
+    /// <param name="directFirst">Whether to try a direct connection to the ports first. If false, only SSH is used.</param>
+    /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task AtMemberAsync(
         EtcdFoundCertificate place, Func<ResolvedSshTarget> host, bool directFirst, Action<EtcdFoundCertificate> found)
     {
@@ -37,8 +39,8 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
         }
     }
 
-    /// <summary>Tells of the files that an API server uses for etcd.</summary>
-    /// <exception cref="EtcdHaException">The host could not be looked at.</exception>
+    /// <summary>Reports the certificate files that an API server uses to connect to etcd.</summary>
+    /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task AtApiServerAsync(EtcdFoundCertificate place, ResolvedSshTarget target, Action<EtcdFoundCertificate> found)
     {
         await using HostSession session = await HostSession.OpenAsync(connector, target, null, limit, log);

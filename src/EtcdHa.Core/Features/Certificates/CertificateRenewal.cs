@@ -15,37 +15,39 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>
-/// Renews the leaf certificates of members that run, without a restart: etcd reads its files anew for each connection. New keys and
-/// certificates are made in the staging folder, come to the host together, and are proven there by what the member serves. Disposing it
-/// takes the keys out of a staging folder that had none.
+/// Renews the leaf certificates of running members without a restart, because etcd rereads the files for each connection. New keys and
+/// certificates are created in the staging folder, copied to the host together, and verified against what the member serves. If the staging
+/// folder held no member keys before, disposing the instance deletes the new keys from it.
 /// </summary>
 internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
     // How long a member may still serve its old certificate, or refuse a new peer certificate, before that is an error.
     private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
 
-    // The time for one answer, including a login over SSH.
+    // The timeout for one request, including an SSH login.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // One of them may have its keys here, left by a renewal that was interrupted.
+    // "Any", because an interrupted renewal may have left one member's keys in the staging folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
-    /// <summary>True if the topology was edited for this renewal. The staging folder and the hosts then get it, too.</summary>
+    /// <summary>
+    /// Whether the topology was edited for this renewal. If so, the staging folder and the hosts' kubeadm configuration are updated too.
+    /// </summary>
     public bool IsTopologyNew { get; init; }
 
     private ServedCertificates Served => field ??= new(context.Ssh.Connector, directFirst: !context.Topology.ThroughSsh);
 
     private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
 
-    /// <summary>Looks at members and their hosts, and refuses what could not end well. Touches nothing.</summary>
-    /// <param name="names">kubeadm's base names of the certificates in question.</param>
-    /// <param name="within">Renews only those that end within this time, or are not right; null: all.</param>
-    /// <param name="mustSign">False: it does not matter yet whether the CA's key is here.</param>
-    /// <exception cref="HostsFailedException">A host cannot be reached or is refused.</exception>
-    /// <exception cref="EtcdCertificateException">The CA has expired, cannot be one, or its key is missing.</exception>
+    /// <summary>Inspects the members and their hosts, and throws if the renewal could not succeed. Changes nothing.</summary>
+    /// <param name="names">kubeadm's base names of the certificates to consider.</param>
+    /// <param name="within">Selects only certificates that are invalid or expire within this time. Null selects all.</param>
+    /// <param name="mustSign">Whether the CA key must already be in the staging folder.</param>
+    /// <exception cref="HostsFailedException">A host is unreachable or fails a check.</exception>
+    /// <exception cref="EtcdCertificateException">The CA has expired, is not a valid CA, or has no key.</exception>
     public async Task<IReadOnlyList<MemberRenewal>> ObserveAsync(
         IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
         bool mustSign = true)
@@ -60,15 +62,15 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
         await context.OnHostsAsync(members, async (member, _, token) =>
         {
-            context.Events.Progress(member, "Looking");
+            context.Events.Progress(member, "Inspecting");
             found[member.Name] = await ObserveAsync(member, authority, names, within, token);
         }, cancellationToken);
         return [.. members.Select(m => found[m.Name])];
     }
 
-    /// <summary>Renews members one after the other. After one that fails no other is touched.</summary>
-    /// <param name="renewed">Told of each certificate that was proven.</param>
-    /// <exception cref="HostsFailedException">A member failed. It was reported, and so were those after it.</exception>
+    /// <summary>Renews one member at a time, and stops at the first failure.</summary>
+    /// <param name="renewed">Receives each renewed certificate after its verification.</param>
+    /// <exception cref="HostsFailedException">A member failed. The failure and the skipped members have already been reported.</exception>
     public async Task RenewAllAsync(
         IReadOnlyList<MemberRenewal> renewals, Action<EtcdCertificateRenewal> renewed, CancellationToken cancellationToken)
     {
@@ -94,8 +96,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    /// <summary>Makes new keys and requests for a member whose CA's key is elsewhere; those that wait for their certificates
-    /// stay.</summary>
+    /// <summary>
+    /// Creates keys and signing requests for a member that uses an external CA. Requests that are still waiting to be signed are kept.
+    /// </summary>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         StageTopology(renewal.Member);
@@ -105,10 +108,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             : requests.RenewAsync(renewal.Names, cancellationToken);
     }
 
-    /// <summary>Renews one member's certificates, and comes back when it serves them, takes their client, and every member that served
-    /// before still does.</summary>
-    /// <returns>One row a certificate.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateNotServed</c>: another process answers than one that reads the
+    /// <summary>
+    /// Renews one member's certificates. Waits until the member serves them and accepts the new client certificate, and until every member
+    /// that was healthy before is healthy.
+    /// </summary>
+    /// <returns>One row per certificate.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateNotServed</c>: the process that listens on the port does not read these
     /// files.</exception>
     /// <exception cref="EtcdTimeoutException"><c>RenewalNotProven</c>.</exception>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(MemberRenewal renewal, CancellationToken cancellationToken)
@@ -126,17 +131,17 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             await RequirePeersAsync(member, cancellationToken);
         }
 
-        context.Log.Verbose($"{member}: placing its new certificates");
+        context.Log.Verbose($"{member}: copying the new certificates");
         await PlaceAsync(session, renewal, cancellationToken);
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
         if (renewal.IsEtcdRunning)
         {
             shown = await VerifyAsync(member, made, access, before, cancellationToken);
-            context.Log.Verbose($"{member}: serves its new certificates");
+            context.Log.Verbose($"{member}: etcd serves the new certificates");
         }
         else
         {
-            context.Log.Warning($"{member}: the new certificates are in place. No etcd runs there that could show them.");
+            context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd is not running.");
 
             // The old certificates may be why etcd kept crashing.
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
@@ -145,15 +150,16 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return [.. made.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
     }
 
-    /// <summary>Renews one member's certificates where nothing can be proven: nobody gets through to its etcd before it is
-    /// restarted.</summary>
+    /// <summary>
+    /// Replaces one member's certificates without verification. Use it when etcd rejects all clients until it is restarted.
+    /// </summary>
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         await MakeAsync(renewal, cancellationToken);
         await PlaceAsync(await context.Hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
     }
 
-    /// <summary>Takes the keys of members that have them on their hosts out of a folder that had none.</summary>
+    /// <summary>Deletes the keys that were copied to hosts from the staging folder, if the folder held no member keys before.</summary>
     public void Dispose()
     {
         foreach (EtcdMember member in _hadNoKeys ? _placed.Distinct() : [])
@@ -219,12 +225,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private static bool IsWrong(EtcdFoundCertificate[] files, string name) => files.First(f => f.Name == name).Findings
         .Any(f => f.State is not (EtcdCertificateState.CaEndsFirst or EtcdCertificateState.BundleLeftover));
 
-    // What was signed elsewhere is complete, right, and not on the host yet.
+    // Checks that the externally signed certificates are complete and valid, and that at least one is not on the host yet.
     private bool IsImported(EtcdMember member, EtcdFoundCertificate[] files)
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // A folder that another workstation has overtaken has older ones.
+    // The staged certificate may be older than the host's if another workstation has renewed it since.
     private bool IsNew(EtcdMember member, EtcdFoundCertificate[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -232,7 +238,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
     }
 
-    // What etcd does not read would change nothing.
+    // If etcd reads its certificates from other paths, a renewal would have no effect.
     private void RequirePlaces(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
@@ -245,8 +251,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Streams that are open live on, whatever becomes of the certificate: a peer that refuses it would show at the next start. It is
-    // dialled from the member's host, as where a peer comes from is looked at, too.
+    // Open peer connections survive a certificate change, so a rejected peer certificate would go unnoticed until the next restart. Test
+    // the certificate from the member's host, because etcd also checks a peer's source address.
     private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         const string Name = KubeadmCertificates.PeerName;
@@ -269,7 +275,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         throw new EtcdCertificateException(EtcdError.PeerCertificateRefused, member, names) { Subject = member };
     }
 
-    // One that does not answer refuses nobody.
+    // An unreachable member does not count as a rejection.
     private async Task<bool> IsRefusedAsync(
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
@@ -287,7 +293,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Every file of CAs that its etcd was told of must have the one that signs: peers may be given another than clients.
+    // Every CA file that etcd uses must contain the signing CA, because peers and clients can have different CA files.
     private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair authority, ObservedCertificates seen)
     {
         string signer = CertificateDocument.TryRead(authority.CertificatePem, out _)!.Sha256;
@@ -302,7 +308,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // A member compares the address that a peer comes from with the peer's certificate (listener_tls.go).
+    // etcd checks a peer's source address against the SANs of the peer's certificate (listener_tls.go).
     private void RequireSources(EtcdMember member, IReadOnlyList<string> sources)
     {
         CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
@@ -320,14 +326,16 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         if (lost.Length > 0)
         {
             context.Log.Warning(
-                $"{member}: its certificates name {lost}, which its topology does not; the new ones will not. -AddSan keeps names.");
+                $"{member}: the new certificates will not contain the SANs {lost}, because the topology does not list them. "
+                + "Use -AddSan to keep them.");
         }
     }
 
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // The new client itself; where it stays as it is, it may have expired.
+    // Uses the new healthcheck client certificate. If that certificate is not being renewed, it may have expired, so a temporary one is
+    // preferred.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -335,7 +343,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
-    // A key comes before its certificate; one script renames all, and nothing stops it in between.
+    // Each key is written before its certificate. One script renames all files, and is not interrupted between the renames.
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
@@ -358,7 +366,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // With an old server certificate that has ended nobody can ask it.
+        // If the server certificate is not being renewed and has expired, the member cannot be queried.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);
@@ -370,11 +378,11 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
                 .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
             ShownCertificate? other = shown.FirstOrDefault(
                 s => s.Pem is not null && made.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
-            string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} shows no certificate: {s.Problem}")
+            string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} presents no certificate: {s.Problem}")
                 .Concat(rows.Where(r => canAnswer && r.Member!.Name == member.Name && r.MemberId is null)
-                    .Select(r => $"it does not answer: {r.Error}"))
+                    .Select(r => $"etcd does not answer: {r.Error}"))
                 .Concat(rows.Where(r => !r.Healthy && servedBefore.Contains(r.Member!.Name))
-                    .Select(r => $"{r.Member} served before and does not now: {r.Error}"))
+                    .Select(r => $"{r.Member} was healthy before the renewal and is now unhealthy: {r.Error}"))
                 .FirstOrDefault();
             if (other is null && why is null)
             {

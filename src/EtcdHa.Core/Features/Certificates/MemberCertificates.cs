@@ -3,12 +3,12 @@ using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-/// <summary>A member's files and what it serves, side by side.</summary>
+/// <summary>Compares a member's certificate files with the certificates that it serves.</summary>
 internal static class MemberCertificates
 {
-    /// <param name="place">What the rows have in common.</param>
-    /// <param name="files">What its host told; null: it could not be looked at.</param>
-    /// <param name="shown">What its ports told.</param>
+    /// <param name="place">A template row with the values that all rows share.</param>
+    /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
+    /// <param name="shown">The certificates that the member's ports presented.</param>
     public static IEnumerable<EtcdFoundCertificate> Join(
         EtcdFoundCertificate place, ObservedCertificates? files, IReadOnlyList<ShownCertificate> shown, CertificateReview review)
     {
@@ -30,7 +30,7 @@ internal static class MemberCertificates
         }
     }
 
-    // etcd reads its files anew for each connection, so that another one served is a process that reads others.
+    // etcd rereads its certificate files for each connection. If a port serves a different certificate, the process reads other files.
     private static EtcdFoundCertificate Compared(EtcdFoundCertificate file, EtcdFoundCertificate? served)
         => served?.Sha256 is null ? file : file with
         {
@@ -39,7 +39,8 @@ internal static class MemberCertificates
             [
                 .. file.Findings,
                 new(EtcdCertificateState.ServedDiffers,
-                    $"{served.Path} serves another one: serial number {served.SerialNumber}, the file's is {file.SerialNumber}"),
+                    $"{served.Path} serves a different certificate: serial number {served.SerialNumber}, "
+                    + $"but the file has {file.SerialNumber}"),
             ],
         };
 }

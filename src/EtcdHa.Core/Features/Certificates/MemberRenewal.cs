@@ -1,25 +1,25 @@
 namespace EtcdHa.Core.Features.Certificates;
 
-/// <summary>A member whose certificates are to be renewed, as it was found.</summary>
-/// <param name="Names">kubeadm's base names of those to be renewed; none: all are as they should be.</param>
-/// <param name="Files">What its host has now, one a file.</param>
-/// <param name="IsEtcdRunning">True when there is an etcd that must serve what is new.</param>
+/// <summary>The observed state of a member whose certificates are to be renewed.</summary>
+/// <param name="Names">kubeadm's base names of the certificates to renew. Empty if none needs renewal.</param>
+/// <param name="Files">The current certificates on the host, one per file.</param>
+/// <param name="IsEtcdRunning">Whether etcd is running, and must therefore serve the new certificates.</param>
 internal sealed record MemberRenewal(
     EtcdMember Member, IReadOnlyList<string> Names, IReadOnlyList<EtcdFoundCertificate> Files, bool IsEtcdRunning)
 {
-    /// <summary>Where the new certificates come from.</summary>
+    /// <summary>The source of the new certificates.</summary>
     public RenewalSource Source { get; init; }
 }
 
-/// <summary>Where a member's new certificates come from.</summary>
+/// <summary>The source of a member's new certificates.</summary>
 internal enum RenewalSource
 {
-    /// <summary>The staging folder's CA signs them.</summary>
+    /// <summary>The CA in the staging folder signs the certificates.</summary>
     Ca,
 
-    /// <summary>They were signed elsewhere and are in the staging folder.</summary>
+    /// <summary>An external CA signed the certificates, and they were imported into the staging folder.</summary>
     Imported,
 
-    /// <summary>They are still to be signed elsewhere: keys and requests are all that can be made.</summary>
+    /// <summary>An external CA has yet to sign the certificates. Only keys and signing requests can be created.</summary>
     Requests,
 }

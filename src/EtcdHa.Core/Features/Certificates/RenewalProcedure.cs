@@ -8,7 +8,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-/// <summary>What the operator asked of a renewal.</summary>
+/// <summary>The operator's options for a certificate renewal.</summary>
 /// <param name="Names">kubeadm's base names of the certificates.</param>
 internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOnlyCollection<string> Names)
 {
@@ -17,14 +17,14 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
 
     public IReadOnlyList<string> AddedSans { get; init; } = [];
 
-    /// <summary>Null keeps the topology's.</summary>
+    /// <summary>The algorithm of the new keys, or null to keep the topology's algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
     public bool ChangesTopology => KeyAlgorithm is not null || AddedSans.Count > 0;
 
     public EtcdMember[] MembersOf(EtcdTopology topology) => [.. topology.Members.Where(m => Members.Any(chosen => chosen.Name == m.Name))];
 
-    /// <summary>A topology with the key algorithm and the SANs of this request.</summary>
+    /// <summary>Returns the topology with the key algorithm and the SANs of this request.</summary>
     public EtcdTopology ApplyTo(EtcdTopology topology)
     {
         topology = KeyAlgorithm is { } algorithm ? topology.WithKeyAlgorithm(algorithm) : topology;
@@ -154,11 +154,11 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         }
 
         Context.Events.Warning(
-            "The CA's key is not in the staging folder: nothing changed on the hosts. Have the requests signed, take the certificates "
-            + "with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
+            "Nothing was changed on the hosts, because the CA key is not in the staging folder. Have the requests signed, import the "
+            + "certificates with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
     }
 
-    // A host that fails does not keep the others from getting their certificate.
+    // A failure on one host does not stop the renewal on the other hosts.
     private async Task RenewControlPlaneAsync(IEnumerable<ControlPlaneHost> hosts, CancellationToken cancellationToken)
     {
         foreach (ControlPlaneHost host in hosts)

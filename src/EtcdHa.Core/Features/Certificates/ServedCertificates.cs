@@ -7,14 +7,16 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-/// <summary>What a member shows on its client port and its peer port: dialled from the workstation, and through its host's SSH connection
-/// where it does not answer so.</summary>
-/// <param name="directFirst">False: through SSH only.</param>
+/// <summary>
+/// Reads the certificates that a member presents on its client and peer ports. Connects directly from the workstation, and falls back to an
+/// SSH tunnel through the member's host.
+/// </summary>
+/// <param name="directFirst">Whether to try a direct connection first. If false, only SSH is used.</param>
 internal sealed class ServedCertificates(ISshConnector connector, bool directFirst)
 {
-    /// <summary>Asks both ports; a member that does not answer, or not in time, is told by what it says.</summary>
-    /// <param name="host">Where the member runs.</param>
-    /// <param name="limit">Ends the wait for an answer.</param>
+    /// <summary>Reads the certificates of both ports. If a port fails or times out, its result contains the error message.</summary>
+    /// <param name="host">Resolves the SSH target of the member's host.</param>
+    /// <param name="limit">Stops the wait for an answer.</param>
     public async Task<IReadOnlyList<ShownCertificate>> ReadAsync(
         EtcdTopology topology, EtcdMember member, Func<ResolvedSshTarget> host, CancellationToken limit)
         => await Task.WhenAll(
@@ -60,8 +62,8 @@ internal sealed class ServedCertificates(ISshConnector connector, bool directFir
     }
 }
 
-/// <param name="Name">What it is for, as kubeadm names it.</param>
-/// <param name="From">The SSH target it was dialled through; null: none.</param>
-/// <param name="Pem">What was shown; null: nothing.</param>
-/// <param name="Problem">Why nothing was shown.</param>
+/// <param name="Name">kubeadm's base name of the certificate.</param>
+/// <param name="From">The SSH target that tunneled the connection, or null for a direct connection.</param>
+/// <param name="Pem">The certificate that the port presented, or null if it presented none.</param>
+/// <param name="Problem">The reason why no certificate could be read.</param>
 internal sealed record ShownCertificate(string Name, string Url, string? From, string? Pem, string? Problem);

@@ -5,12 +5,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Asks an API server whether it is ready, which it says only while it reaches its etcd.</summary>
+/// <summary>Checks an API server's /readyz endpoint. An API server is ready only while it can reach etcd.</summary>
 internal static class ApiServerHealth
 {
-    /// <param name="connect">Connects to its host: it is asked from there, where whose certificate it shows means nothing.</param>
+    /// <param name="connect">Connects to the API server's host. The request is sent from that host, so the server certificate is not
+    /// validated.</param>
     /// <param name="unauthorized">Called if the API server accepts no anonymous requests, so that its readiness is unknown.</param>
-    /// <returns>What is wrong; null: it is ready, or lets no stranger ask (401). One that has just started refuses them with 403.</returns>
+    /// <returns>The problem, or null if the API server is ready or rejects anonymous requests with 401. An API server that has just started
+    /// answers 403, which counts as not ready.</returns>
     public static async Task<string?> ProblemAsync(
         Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
     {
@@ -35,7 +37,7 @@ internal static class ApiServerHealth
                 unauthorized?.Invoke();
             }
 
-            return status is "200" or "401" ? null : $"/readyz answers {answer ?? "nothing"}";
+            return status is "200" or "401" ? null : $"/readyz returned {answer ?? "nothing"}";
         }
         catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or AuthenticationException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

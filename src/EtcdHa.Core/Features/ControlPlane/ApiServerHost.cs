@@ -16,7 +16,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// not inherit the crash back-off of the old pod.
 /// </summary>
 /// <param name="connect">Opens another connection to the host, for the readiness check.</param>
-/// <param name="timeout">The time that the API server has to become ready.</param>
+/// <param name="timeout">How long to wait for the API server to become ready.</param>
 internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
@@ -38,7 +38,7 @@ internal sealed class ApiServerHost(
         set => _found = value;
     }
 
-    /// <summary>False for a host without an API server, for example before <c>kubeadm init</c>.</summary>
+    /// <summary>Whether the host has an API server. It has none before <c>kubeadm init</c>, for example.</summary>
     public bool Exists => Found.Text.Length > 0 || Found.Processes.Count > 0;
 
     /// <summary>Why the API server cannot be restarted through its manifest; null if it can.</summary>
@@ -87,8 +87,8 @@ internal sealed class ApiServerHost(
         return [.. steps.Select(step => step with { Change = EtcdChange.Restarted, Reason = $"set {RestartedPod.Annotation}" })];
     }
 
-    /// <summary>Waits until the API server is ready with the manifest that was found.</summary>
-    /// <param name="old">Processes that must have exited.</param>
+    /// <summary>Waits until the API server is ready with the manifest from the last inspection.</summary>
+    /// <param name="old">The old API server processes, which must have exited.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotBack</c>.</exception>
     public async Task RequireReadyAsync(IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
@@ -101,7 +101,8 @@ internal sealed class ApiServerHost(
     public EtcdHostException NotBack(string why)
         => new(EtcdError.ApiServerNotBack, HostName, timeout.TotalSeconds, why) { Subject = HostName };
 
-    /// <param name="keepsCopy">True keeps the old manifest. The copy is outside the folder, because the kubelet would run it too.</param>
+    /// <param name="keepsCopy">Whether to keep a copy of the old manifest. The copy is stored outside the manifests directory, because the
+    /// kubelet would run it too.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerManifestChanged</c>.</exception>
     public async Task<EtcdStepResult[]> ReplaceManifestAsync(string old, string text, bool keepsCopy, CancellationToken cancellationToken)
     {
@@ -118,15 +119,15 @@ internal sealed class ApiServerHost(
         StepChange[] changes =
         [
             .. StepComparer.Compare([step], state).Select(c => c.Change == EtcdChange.Unchanged || !keepsCopy ? c
-                : c with { KeptAs = kept, Reason = $"{c.Reason}; what was there stays as {kept}" }),
+                : c with { KeptAs = kept, Reason = $"{c.Reason}; the old file is kept as {kept}" }),
         ];
         return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
     }
 
     /// <summary>Waits for an API server that was started with these endpoints and is ready. Restarts the kubelet once if it does not
     /// start the API server.</summary>
-    /// <param name="old">Processes that must have exited.</param>
-    /// <returns>Why the API server is not ready when the time is up; null if it is ready.</returns>
+    /// <param name="old">The old API server processes, which must have exited.</param>
+    /// <returns>Null if the API server is ready; otherwise the reason why it was not ready at the timeout.</returns>
     public async Task<string?> WaitAsync(
         IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
@@ -150,7 +151,7 @@ internal sealed class ApiServerHost(
 
                 why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))) ? "the old process is still running"
                     : now.Processes is [] ? "no kube-apiserver process is running"
-                    : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "it runs with other endpoints"
+                    : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "the API server uses different etcd endpoints"
                     : await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken, WarnNotVerified);
             }
             catch (EtcdHaException e) when (e is EtcdSshException or EtcdTimeoutException)
@@ -175,7 +176,7 @@ internal sealed class ApiServerHost(
         }
         catch (EtcdHaException e)
         {
-            // The caller's wait goes on, and so does its rollback.
+            // Only warn, so that the caller can keep waiting and can still roll back.
             log.Warning($"{HostName}: the kubelet could not be restarted. Run 'sudo systemctl restart kubelet' there. {e.Message}");
         }
     }

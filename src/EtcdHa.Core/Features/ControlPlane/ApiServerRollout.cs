@@ -2,17 +2,17 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>What a rollout needs to know about an API server.</summary>
+/// <summary>An API server that takes part in a rollout.</summary>
 internal interface IApiServer
 {
     string HostName { get; }
 
-    /// <returns>Null if the login to its host fails.</returns>
+    /// <returns>Whether the API server is ready, or null if the SSH login to its host fails.</returns>
     Task<bool?> IsReadyAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>Works on the API servers of a control plane one at a time, so that one of them stays ready.</summary>
-/// <param name="servers">All API servers, including those that are not worked on.</param>
+/// <summary>Changes the API servers of a control plane one at a time, so that at least one stays ready.</summary>
+/// <param name="servers">All API servers, including those that are not changed.</param>
 /// <param name="timeout">How long to wait for another API server to become ready.</param>
 internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSpan timeout, TimeProvider clock)
 {
@@ -20,13 +20,15 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
 
     private bool IsSingle => servers.Count == 1;
 
-    /// <summary>The sentence that a confirmation of a restart ends with; empty if there are several API servers.</summary>
+    /// <summary>The outage warning to append to a restart confirmation. Empty if there are several API servers.</summary>
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
-    /// <summary>Restarts every API server, also the last ready one, beginning with those that are not ready. If a ready API server does
-    /// not come back, the others are left running. An API server that was not ready before does not hold the others up.</summary>
-    /// <param name="restart">Throws unless the API server is ready afterwards.</param>
+    /// <summary>
+    /// Restarts every API server, even the last ready one, starting with those that are not ready. If an API server was ready and does not
+    /// recover, the remaining ones are not restarted. The failure of an API server that was not ready before does not stop the rollout.
+    /// </summary>
+    /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
     /// <returns>The restarts that failed.</returns>
     public static async Task<IReadOnlyList<(string Host, EtcdHaException Error)>> RestartAllAsync<T>(
         IReadOnlyList<T> chosen, Func<T, Task> restart, CancellationToken cancellationToken)
@@ -54,7 +56,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         return failures;
     }
 
-    /// <summary>Begins with the API servers that are not ready, and stops at the first failure.</summary>
+    /// <summary>Applies a change to each chosen API server, starting with those that are not ready. Stops at the first failure.</summary>
     /// <param name="needsOther">Whether another API server must be ready before <paramref name="apply"/> restarts this one.</param>
     /// <param name="apply">Changes an API server. Throws unless the API server is ready afterwards.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>.</exception>

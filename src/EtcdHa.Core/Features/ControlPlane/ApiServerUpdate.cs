@@ -7,9 +7,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Lets the API server of a control plane's host use the topology's members. What it has is replaced only when every member
-/// answered its client from that host, and comes back when the API server does not.</summary>
-/// <param name="client">Brings the API server's client; its host is the one that is changed.</param>
+/// <summary>
+/// Points the API server on one control plane host at the topology's members. The manifest is replaced only after every member has accepted
+/// the API server's client certificate from that host. If the API server does not recover, the old manifest is restored.
+/// </summary>
+/// <param name="client">Copies the API server's client certificate. Its session identifies the host to change.</param>
 /// <param name="server">The API server on that host.</param>
 internal sealed class ApiServerUpdate(
     EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer
@@ -20,7 +22,7 @@ internal sealed class ApiServerUpdate(
 
     public string HostName => server.HostName;
 
-    /// <summary>True restarts the API server even if its manifest names the members already.</summary>
+    /// <summary>Whether to restart the API server even if its manifest already lists the members.</summary>
     public bool AlwaysRestarts { get; init; }
 
     public bool Restarts => IsDue || AlwaysRestarts;
@@ -29,11 +31,11 @@ internal sealed class ApiServerUpdate(
 
     private HostApiServer Found => server.Found;
 
-    /// <summary>True when its manifest names other endpoints than the members'.</summary>
+    /// <summary>Whether the endpoints in the manifest differ from the members' client URLs.</summary>
     public bool IsDue => _desired != Found.Text;
 
-    /// <summary>Looks at the host. Touches nothing.</summary>
-    /// <param name="mayBeOthers">True: an API server that uses no member so far is not refused.</param>
+    /// <summary>Inspects the host. Changes nothing.</summary>
+    /// <param name="mayBeOthers">Whether to accept an API server that currently uses none of the members.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerFilesElsewhere</c>, <c>ApiServerUsesOtherEtcd</c>,
     /// <c>ApiServerManifestForeign</c>, <c>ApiServerKubeletStopped</c>.</exception>
     public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
@@ -63,22 +65,22 @@ internal sealed class ApiServerUpdate(
 
     public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
 
-    /// <summary>Queries every member from the host, as the API server's client. Changes nothing.</summary>
+    /// <summary>Queries every member from the host with the API server's client certificate. Changes nothing.</summary>
     /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>.</exception>
     public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // A plain restart must be possible after a restore that left a lost member to be repaired.
+        // A plain restart needs only one healthy member, because a restore may have left a lost member that still needs repair.
         return Unserved(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerNotServed, unserved)
             : staged;
     }
 
-    /// <summary>Brings what differs, and sees the API server live with it.</summary>
-    /// <param name="member">Whose client certificate is taken.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>: a member would not serve it; nothing was touched.
+    /// <summary>Updates the client files and the manifest if they differ, and waits until the API server is ready.</summary>
+    /// <param name="member">The member whose API server client certificate is used.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>: a member would not serve the API server, and nothing was changed.
     /// <c>ApiServerManifestChanged</c>, <c>ApiServerNotBack</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -89,7 +91,8 @@ internal sealed class ApiServerUpdate(
             : [];
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)
         {
-            log.Warning($"{Session.HostName}: its API server keeps some resources elsewhere, which was left as it is: {others}");
+            log.Warning($"{Session.HostName}: the API server stores some resources in another etcd. "
+                + $"--etcd-servers-overrides was not changed: {others}");
         }
 
         IReadOnlyList<string> endpoints = ApiServerManifest.Read(_desired)!.Servers;
@@ -113,13 +116,16 @@ internal sealed class ApiServerUpdate(
         };
     }
 
-    /// <summary>Why an API server cannot use every member: it would go to any of them. Empty: it can.</summary>
+    /// <summary>
+    /// Returns the reasons why an API server cannot use all members, or an empty string. Every member matters, because the API server may
+    /// send a request to any of them.
+    /// </summary>
     internal static string Unserved(IReadOnlyList<EtcdEndpointHealth> answers)
     {
         string[] clusters = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct()];
-        string[] different = clusters.Length > 1 ? [$"they are members of different clusters: {string.Join(", ", clusters)}"] : [];
+        string[] different = clusters.Length > 1 ? [$"the members belong to different clusters: {string.Join(", ", clusters)}"] : [];
         return string.Join("; ", answers.Where(a => !a.Healthy || a.IsLearner == true)
-            .Select(a => $"{a.Member}: {(a.Healthy ? "it is a learner" : a.Error)}").Concat(different));
+            .Select(a => $"{a.Member}: {(a.Healthy ? "the member is a learner" : a.Error)}").Concat(different));
     }
 
     private static (string, string)[] ClientFiles =>
@@ -138,11 +144,12 @@ internal sealed class ApiServerUpdate(
                 IReadOnlyList<ApiServerProcess> failed = (await Session.QueryAsync(HostApiServer.Query, cancellationToken)).Processes;
                 await server.ReplaceManifestAsync(_desired, Found.Text, keepsCopy: true, cancellationToken);
                 string? still = await server.WaitAsync(Found.Manifest!.Servers, failed, cancellationToken);
-                why += ". Its old manifest is back, and it " + (still is null ? "lives again" : $"does not live yet: {still}");
+                why += ". The old manifest was restored, and the API server "
+                    + (still is null ? "is ready again" : $"is not ready yet: {still}");
             }
             catch (EtcdHaException e)
             {
-                why += $". Whether its old manifest is back is not known: {e.Message}";
+                why += $". The old manifest may not have been restored: {e.Message}";
             }
         }
 

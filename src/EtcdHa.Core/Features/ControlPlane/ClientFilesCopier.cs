@@ -8,12 +8,13 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Brings the files an API server needs to reach etcd to a control plane's host.</summary>
+/// <summary>Copies the files that an API server needs to connect to etcd to a control plane host.</summary>
 internal static class ClientFilesCopier
 {
-    /// <summary>Places what differs; the same bytes, owner and mode stay untouched.</summary>
-    /// <param name="replaceAuthority">True: a CA certificate that is another one is replaced.</param>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of that CA.</exception>
+    /// <summary>Copies the files that differ. A file with the same content, owner and mode is not rewritten.</summary>
+    /// <param name="replaceAuthority">Whether to replace a different CA certificate on the host.</param>
+    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: the host has a different etcd CA, so its API server may use
+    /// another etcd cluster.</exception>
     public static async Task<EtcdClientFiles> CopyAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string certificatesDirectory, bool replaceAuthority,
         StepTools tools, CancellationToken cancellationToken)
@@ -38,7 +39,7 @@ internal static class ClientFilesCopier
         };
     }
 
-    /// <param name="files">The CA certificate first.</param>
+    /// <param name="files">The files to copy. The CA certificate must be first.</param>
     /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>.</exception>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StagedFile> files, string certificatesDirectory, bool replaceAuthority,
@@ -52,8 +53,8 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // The cluster guard inspects only the members' hosts, so its rule for certificates is applied to this host here. Each member has a
-    // client certificate of its own; the host may have any of those, and only one that the staging folder does not know can be newer.
+    // The cluster guard inspects only the members' hosts, so this method applies its check for newer certificates to a control plane host.
+    // The host may have the client certificate of any member. Only a certificate that is not in the staging folder can be newer.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

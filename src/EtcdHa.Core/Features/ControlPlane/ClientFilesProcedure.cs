@@ -8,17 +8,18 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Copies the CA certificate and an API server client certificate to control plane hosts. Each host's result is a
-/// detail.</summary>
+/// <summary>
+/// Copies the CA certificate and an API server client certificate to control plane hosts. Reports each host's result as a detail event.
+/// </summary>
 /// <param name="member">The member whose client certificate is copied.</param>
-/// <param name="given">The hosts; null for those of the topology.</param>
-/// <param name="directory">The certificates directory on the hosts, absolute.</param>
+/// <param name="given">The control plane hosts, or null to use the topology's hosts.</param>
+/// <param name="directory">The absolute path of the certificates directory on the hosts.</param>
 internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember member, IReadOnlyList<EtcdSshTarget>? given, string directory)
     : Procedure(context)
 {
     private readonly object _recording = new();
 
-    /// <summary>True replaces another etcd CA's certificate on a host.</summary>
+    /// <summary>Whether to replace a different etcd CA certificate on a host.</summary>
     public bool ReplacesCa { get; init; }
 
     private IReadOnlyList<EtcdSshTarget> Hosts => given ?? Topology.ControlPlaneHosts();
@@ -67,7 +68,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // The session ends before the runner knows the outcome, so this host's journal gets an outcome of its own.
+        // The session closes before the runner knows the overall outcome, so this host's journal records its own outcome.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
@@ -88,7 +89,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // A listed host stays as each copy has it: the operator's file may use relative paths.
+        // Keep the existing entry of a host that is already listed, because the operator's topology file may use relative paths.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 

@@ -9,10 +9,12 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Renews the API servers' client of etcd on one host of the control plane, and asks every member from there as that client. The
-/// API server reads it anew for each connection.</summary>
-/// <param name="session">The host; it may be changed.</param>
-/// <param name="fromThere">Asks members from that host.</param>
+/// <summary>
+/// Renews the API server's etcd client certificate on one control plane host, and queries every member from that host with it. No restart
+/// is needed, because the API server rereads the certificate for each connection.
+/// </summary>
+/// <param name="session">The session to the control plane host. It must allow changes.</param>
+/// <param name="fromThere">Queries the members from that host.</param>
 internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
 {
@@ -25,11 +27,12 @@ internal sealed class ClientRenewal(
 
     private string Directory => topology.ControlPlaneCertificatesDirectory;
 
-    /// <summary>Whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within a time.</summary>
+    /// <summary>Checks whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within the given time.</summary>
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
-    /// <summary>Looks at what the host has. Touches nothing.</summary>
-    /// <param name="mustBeOurs">True: an API server is refused that reads other files than those which are brought.</param>
+    /// <summary>Inspects the client certificate files on the host. Changes nothing.</summary>
+    /// <param name="mustBeOurs">Whether to throw if the API server reads its certificates from paths other than those this class
+    /// writes.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerFilesElsewhere</c>.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
@@ -44,11 +47,12 @@ internal sealed class ClientRenewal(
             : found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
     }
 
-    /// <param name="member">Whose client certificate is taken: every member's is as good. Where its key is on the member's host alone, one
-    /// is made for this host.</param>
-    /// <param name="replaceAuthority">True: the host's CA certificate is replaced, too.</param>
+    /// <param name="member">The member whose client certificate is copied; any member's certificate works. If the staging folder does not
+    /// have its key, a new certificate is issued for this host.</param>
+    /// <param name="replaceAuthority">Whether to replace a different CA certificate on the host too.</param>
     /// <returns>The certificate, and every member's answer.</returns>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of another CA.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: the host has a different etcd CA, so its API server may use
+    /// another etcd cluster.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
         EtcdMember member, CancellationToken cancellationToken, bool replaceAuthority = false)
     {
@@ -57,7 +61,7 @@ internal sealed class ClientRenewal(
             session, topology, client, Directory, replaceAuthority, new StepTools(log), cancellationToken);
         if (_old is { } old && old.Path != files.CertFile)
         {
-            log.Warning($"{session.HostName}: its API server uses {old.Path}, not {files.CertFile}, which is new now.");
+            log.Warning($"{session.HostName}: the API server uses {old.Path}, not the renewed certificate {files.CertFile}.");
         }
 
         IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);
@@ -78,23 +82,30 @@ internal sealed class ClientRenewal(
         return (renewed, answers);
     }
 
-    /// <summary>Places the client's files where the host lacks them or has others. A certificate there that is right stays, where the
-    /// staging folder could only bring another one.</summary>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of another CA.</exception>
+    /// <summary>
+    /// Copies the client files that are missing or different on the host. A valid certificate on the host is kept if the staging folder has
+    /// no client key, because it could only be replaced by a newly issued one.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: the host has a different etcd CA, so its API server may use
+    /// another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // It is right by the CA that is there, which must be the members'.
+        // The certificate was validated against the CA on the host. The CA file is always passed, to check that it is the members' CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceAuthority: false, new StepTools(log),
             cancellationToken);
     }
 
-    /// <summary>A member's client as the staging folder has it, or made for this host.</summary>
+    /// <summary>
+    /// Returns a member's client certificate from the staging folder, or issues one for this host if the key is not staged.
+    /// </summary>
     public StagedClient ClientOf(EtcdMember member)
         => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Make(member);
 
-    /// <summary>Asks every member from that host as a client, which needs no file there.</summary>
+    /// <summary>
+    /// Queries every member from the host with the given client certificate. The certificate does not need to be on the host.
+    /// </summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
         using EtcdClientCredentials credentials = CredentialsOf(client);
@@ -103,7 +114,7 @@ internal sealed class ClientRenewal(
         return [.. answers.Select(row => row with { StagingPath = stagingPath })];
     }
 
-    /// <summary>Refuses answers of members that do not serve the client.</summary>
+    /// <summary>Throws if any member did not give a healthy answer to the client.</summary>
     /// <exception cref="EtcdClusterException"><c>ClientNotServed</c>.</exception>
     public void RequireServed(IReadOnlyList<EtcdEndpointHealth> answers)
     {

@@ -2,11 +2,11 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>What a control plane's host needs to reach etcd, as typed steps.</summary>
+/// <summary>The host steps that install the files a control plane host needs to connect to etcd.</summary>
 internal static class ClientSteps
 {
-    /// <summary>The certificates directory in the form the steps take: without a slash at the end.</summary>
-    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: it is not a path from the root, or the root itself.</exception>
+    /// <summary>Returns the certificates directory without a trailing slash, as the steps require.</summary>
+    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: the path is not absolute, or is the root directory.</exception>
     public static string CertificatesDirectory(string path)
     {
         string directory = path.TrimEnd('/') is { Length: > 0 } trimmed ? trimmed : path;
@@ -14,8 +14,10 @@ internal static class ClientSteps
         return directory;
     }
 
-    /// <summary>The files, owned by root: key 0600, certificates 0644. Directories that are there keep their modes: on a control plane they
-    /// are kubeadm's, not etcd's.</summary>
+    /// <summary>
+    /// Returns the steps that write the files, owned by root: the key with mode 0600, the certificates with 0644. Existing directories keep
+    /// their modes, because on a control plane host they belong to kubeadm.
+    /// </summary>
     public static IReadOnlyList<HostStep> Files(string certificatesDirectory, IReadOnlyList<StagedFile> files) =>
     [
         new DirectoryStep(UnixPath.Parent(certificatesDirectory), MemberSteps.DirectoryMode, Enforce: false),

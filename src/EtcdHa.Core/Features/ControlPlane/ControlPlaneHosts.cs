@@ -5,8 +5,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>A control plane host that is connected.</summary>
-/// <param name="Member">The member whose client certificate the host gets. A member's own host keeps that member's.</param>
+/// <summary>A connected control plane host.</summary>
+/// <param name="Member">The member whose client certificate the host gets. A host that runs a member gets that member's
+/// certificate.</param>
 internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
 {
     public HostSession Session => ApiServer.Session;

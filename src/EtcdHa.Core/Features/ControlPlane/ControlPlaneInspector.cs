@@ -5,10 +5,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Looks which endpoints of etcd a control plane's host was told of, and compares them with the topology's members.</summary>
+/// <summary>Reads the etcd endpoints that are configured on a control plane host, and compares them with the topology's members.</summary>
 internal static class ControlPlaneInspector
 {
-    // A name or 127.0.0.1 on a member's own host stands for that member.
+    // An endpoint may refer to a member by a DNS name, or by 127.0.0.1 on the member's own host. The script resolves both.
     private const string Script = """
         addresses_of() {
             for address in $(getent ahosts "$1" 2>/dev/null | cut -d' ' -f1 | sort -u); do
@@ -21,7 +21,10 @@ internal static class ControlPlaneInspector
 
         """;
 
-    /// <summary>What its API server's manifest names, and a running API server that was started with something else.</summary>
+    /// <summary>
+    /// Compares the endpoints in the API server's manifest with the members. Also compares those of a running API server that was started
+    /// with different endpoints.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
     public static async Task<(HostApiServer Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> OfApiServerAsync(
         HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
@@ -43,13 +46,13 @@ internal static class ControlPlaneInspector
         ]);
     }
 
-    /// <summary>Whether the manifest in the result of <see cref="OfApiServerAsync"/> names at least one member.</summary>
+    /// <summary>Checks whether the manifest in the result of <see cref="OfApiServerAsync"/> lists at least one member.</summary>
     public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
         r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
 
-    /// <summary>What kubeadm's configuration names.</summary>
-    /// <param name="source">What it is called in errors.</param>
-    /// <exception cref="EtcdTopologyException">As <see cref="ObservedExternalEtcd.Read"/>.</exception>
+    /// <summary>Compares the endpoints in kubeadm's configuration with the members.</summary>
+    /// <param name="source">The name of the configuration in error messages.</param>
+    /// <exception cref="EtcdTopologyException">See <see cref="ObservedExternalEtcd.Read"/>.</exception>
     public static async Task<IReadOnlyList<EtcdExternalEndpoint>> OfKubeadmAsync(
         HostSession session, EtcdTopology topology, string text, string source, CancellationToken cancellationToken)
     {

@@ -13,10 +13,10 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
 {
     private readonly ControlPlaneHosts _hosts = new(context, clientMember);
 
-    /// <summary>True also changes an API server that uses none of the members so far.</summary>
+    /// <summary>Whether to also change an API server that currently uses none of the members.</summary>
     public bool MayReplaceOtherEtcd { get; init; }
 
-    /// <summary>True also restarts API servers that use the members already.</summary>
+    /// <summary>Whether to also restart API servers that already use the members.</summary>
     public bool AlwaysRestarts { get; init; }
 
     private string Endpoints => string.Join(", ", Topology.ClientUrls());
@@ -27,7 +27,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
     {
         ApiServerUpdate[] servers = [.. state.Servers.Keys];
         var rollout = new ApiServerRollout(servers, Context.Settings.HealthTimeout, Context.Clock);
-        return new($"Let the control plane of {Topology} use {Endpoints}{(servers.Any(s => s.Restarts) ? rollout.OutageNotice : "")}",
+        return new($"Point the control plane of {Topology} at {Endpoints}{(servers.Any(s => s.Restarts) ? rollout.OutageNotice : "")}",
         [
             new("update-api-servers", "Update one API server at a time, and wait until it is ready")
             {
@@ -81,7 +81,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         return new(servers, kubeadm);
     }
 
-    // In the same order on every workstation, so that two runs cannot each get some of the locks.
+    // Lock the hosts in the same order on every workstation, so that two runs cannot each get some of the locks.
     private static async Task LockAsync(IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
     {
         foreach (ApiServerUpdate server in servers.OrderBy(s => s.HostName, StringComparer.Ordinal))
@@ -94,7 +94,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
     {
         Context.Events.Progress(null, $"Updating the API server on {server.HostName}");
 
-        // The API servers before this one may have taken minutes.
+        // Inspect the host again, because updating the previous API servers may have taken minutes.
         await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
         Context.Events.Detail(await server.RunAsync(member, cancellationToken));
     }
@@ -108,7 +108,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         }
 
         Context.Events.Warning(
-            "kubeadm's own configuration was left as it is, as none of the hosts could read and write it. If kubeadm made this control "
-            + $"plane, run 'kubectl edit {KubeadmConfigMap.Name}' and let etcd.external.endpoints have: {Endpoints}");
+            "kubeadm's ClusterConfiguration was not updated, because no host could read and write it. If kubeadm manages this control "
+            + $"plane, run 'kubectl edit {KubeadmConfigMap.Name}' and set etcd.external.endpoints to: {Endpoints}");
     }
 }

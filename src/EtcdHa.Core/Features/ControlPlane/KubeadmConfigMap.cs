@@ -5,8 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>The ConfigMap in which kubeadm keeps a control plane's ClusterConfiguration, as a host with kubectl and the administrator's
-/// kubeconfig sees it.</summary>
+/// <summary>
+/// The ConfigMap that holds kubeadm's ClusterConfiguration. It is read and written on a control plane host, with kubectl and admin.conf.
+/// </summary>
 internal sealed class KubeadmConfigMap
 {
     public const string Name = "configmap kubeadm-config -n kube-system";
@@ -20,14 +21,16 @@ internal sealed class KubeadmConfigMap
 
     private KubeadmConfigMap(JsonNode found) => _object = found;
 
-    /// <summary>Null where the host cannot tell.</summary>
+    /// <summary>The query that reads the ConfigMap. The result is null if the host cannot read it.</summary>
     public static HostQuery<KubeadmConfigMap?> Query { get; } = new(
         $"printf 'configmap|%s\\n' \"$({Kubectl} get {Name} -o json 2>/dev/null | base64 -w0)\"",
         answer => JsonOf(answer) is { } found && found["data"]?[Field] is not null ? new(found) : null);
 
     public string Text => (string)_object["data"]![Field]!;
 
-    /// <summary>Writes it, whole or not at all: the API server refuses it when somebody else changed it since it was read.</summary>
+    /// <summary>
+    /// Replaces the ConfigMap atomically. The API server rejects the write if the ConfigMap has changed since it was read.
+    /// </summary>
     public async Task<bool> WriteAsync(HostSession session, string text, CancellationToken cancellationToken)
     {
         JsonNode changed = _object.DeepClone();

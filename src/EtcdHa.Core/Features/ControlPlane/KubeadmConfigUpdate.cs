@@ -4,18 +4,20 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Lets kubeadm's ClusterConfiguration name the topology's members: control planes that join or are upgraded get their API
-/// server's manifest by it.</summary>
-/// <param name="session">A host of the control plane; it may be changed.</param>
+/// <summary>
+/// Sets the etcd endpoints in kubeadm's ClusterConfiguration to the topology's members. kubeadm generates the API server's manifest from
+/// this configuration when a control plane node joins or is upgraded.
+/// </summary>
+/// <param name="session">The session to a control plane host. It must allow changes.</param>
 internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingPath, HostSession session, KubeadmConfigMap found)
 {
     private IReadOnlyList<string> _old = [];
     private string? _desired;
 
-    /// <summary>True when it names other endpoints than the members'.</summary>
+    /// <summary>Whether the configured endpoints differ from the members' client URLs.</summary>
     public bool IsDue => _desired != found.Text;
 
-    /// <summary>Compares it with the members. Touches nothing.</summary>
+    /// <summary>Compares the configured endpoints with the members. Changes nothing.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows =
@@ -25,8 +27,8 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
             : ObservedExternalEtcd.With(found.Text, KubeadmConfigMap.Name, topology.ClientUrls());
     }
 
-    /// <summary>Writes what differs, and reads it again.</summary>
-    /// <returns>Null when it could not be written: then it is as it was.</returns>
+    /// <summary>Writes the configuration if it differs, and reads it back to verify the change.</summary>
+    /// <returns>The result, or null if the configuration could not be written and is unchanged.</returns>
     public async Task<EtcdExternalConfigUpdate?> RunAsync(CancellationToken cancellationToken)
     {
         bool isWritten = !IsDue || (_desired is not null && await found.WriteAsync(session, _desired, cancellationToken)

@@ -16,33 +16,33 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>A cluster that runs, as a topology, with what its staging folder will hold.</summary>
-/// <param name="Warnings">What is allowed but worth knowing.</param>
-/// <param name="CaKeys">Where the CA's key would be: the hosts as they were reached, with the path.</param>
+/// <summary>The topology of a running cluster, with the certificates for its staging folder.</summary>
+/// <param name="Warnings">Findings that do not prevent the import, but that the operator should know about.</param>
+/// <param name="CaKeys">The places to look for the CA key: each host, with the SSH settings that reached it, and the key's path.</param>
 internal sealed record ImportedCluster(
     EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings,
     IReadOnlyList<(EtcdMember Host, string Path)> CaKeys);
 
-/// <summary>Finds out what a running cluster is, from one of its hosts: who its members are tells etcd itself. Changes nothing.</summary>
-/// <param name="known">What is known of its hosts and how they are reached; its first member's host is asked.</param>
+/// <summary>Discovers a running cluster, starting from one of its hosts. The member list comes from etcd. Changes nothing.</summary>
+/// <param name="known">The known hosts and their SSH settings. Discovery starts at the first member's host.</param>
 internal sealed partial class ClusterImporter(
     EtcdTopology known, ISshConnector connector, SshTargetResolver targets, IEtcdHealthClient etcd, int throttleLimit)
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
-    /// <param name="kubernetesVersion">The version the topology is to have; null: the one that the manifests are of.</param>
-    /// <param name="events">Told of every host that fails.</param>
-    /// <returns>Null when a host could not be looked at.</returns>
-    /// <exception cref="EtcdHostException">The etcd of the first host is none to be taken over.</exception>
+    /// <param name="kubernetesVersion">The Kubernetes version for the topology, or null to derive it from the manifests.</param>
+    /// <param name="events">Receives progress and every host failure.</param>
+    /// <returns>The cluster, or null if a host could not be inspected.</returns>
+    /// <exception cref="EtcdHostException">The first host has no etcd that can be imported.</exception>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>, <c>EtcdMemberUnfinished</c>.</exception>
     /// <exception cref="EtcdCertificateException"><c>HostClientMissing</c>.</exception>
-    /// <exception cref="EtcdTopologyException">The cluster has what no topology can say.</exception>
+    /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
     public async Task<ImportedCluster?> ObserveAsync(
         string? kubernetesVersion, RunEvents events, CancellationToken cancellationToken)
     {
         EtcdMember seed = Reached(known.Members[0]);
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, known));
-        events.Progress(null, $"Asking {hosts.NameOf(seed)} for the members");
+        events.Progress(null, $"Reading the member list from {hosts.NameOf(seed)}");
         ObservedHost first = await ObservedHost.AtAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
         IReadOnlyList<EtcdClusterMember> entries = await ListAsync(hosts, seed, first, cancellationToken);
         if (entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished)
@@ -58,7 +58,7 @@ internal sealed partial class ClusterImporter(
         var found = new ConcurrentDictionary<string, (ObservedHost Host, IReadOnlyDictionary<string, string> Certificates)>();
         await ParallelHosts.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
         {
-            events.Progress(member, "Looking");
+            events.Progress(member, "Inspecting");
             HostSession session = await hosts.OpenAsync(member, token);
             ObservedHost host = await ObservedHost.AtAsync(session, token);
             found[member.Name] = host.Settings["name"] == member.Name
@@ -99,7 +99,7 @@ internal sealed partial class ClusterImporter(
             CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
         };
 
-        // It is there: with it etcd was asked.
+        // The CA certificate must exist, because it was used to query etcd.
         string ca = certificates[KubeadmCertificates.CaName];
         return new(
             TopologyRules.Validate(topology).Topology,
@@ -110,14 +110,14 @@ internal sealed partial class ClusterImporter(
                         + $"host. Run Install-EtcdCluster -Member {m.Name} to replace its manifest with one without the flag."),
                 .. read.Warnings,
                 .. found.Values.Any(f => TrustsSeveral(f.Certificates))
-                    ? ["Members trust more than one CA, as while one is replaced. If Update-EtcdCertificateAuthority was interrupted, go "
-                        + "on with its staging folder, not with this one."]
+                    ? ["The members trust more than one CA, as they do during a CA rotation. If Update-EtcdCertificateAuthority was "
+                        + "interrupted, resume it with its original staging folder, not with this one."]
                     : Array.Empty<string>(),
             ],
             [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))]);
     }
 
-    /// <summary>Reads the CA's key from whichever host has it. The caller clears it.</summary>
+    /// <summary>Reads the CA key from the first host that has it. The caller must zero the returned bytes.</summary>
     /// <exception cref="EtcdCertificateException"><c>HostAuthorityKeyMissing</c>.</exception>
     public async Task<byte[]> ReadCaKeyAsync(ImportedCluster found, CancellationToken cancellationToken)
     {
@@ -139,7 +139,7 @@ internal sealed partial class ClusterImporter(
         throw new EtcdCertificateException(EtcdError.HostAuthorityKeyMissing, found.CaKeys[0].Path);
     }
 
-    // After members have changed, kubeadmcfg.yaml has their current order. A manifest keeps the order of its first start.
+    // After a membership change, kubeadmcfg.yaml has the current member order. A manifest keeps the order from the member's first start.
     private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
     {
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
@@ -156,7 +156,7 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Of several hosts with the key, the one that the known topology names is recorded. The other copies show as differences.
+    // If several hosts have the CA key, prefer the host that the known topology names. The other copies are later reported as differences.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -173,7 +173,7 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Settings that all hosts share replace the known ones. The other kubelet options are not read from the hosts.
+    // Kubelet settings that are the same on all hosts replace the known settings. The other kubelet options are not read from the hosts.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -191,14 +191,15 @@ internal sealed partial class ClusterImporter(
     internal static string KeyPathOf(ObservedHost host)
         => Path.ChangeExtension(host.CertificateFiles.First(f => f.Name == KubeadmCertificates.CaName).Path, ".key");
 
-    /// <summary>Asks the etcd on one host for its members, with that host's client certificate.</summary>
+    /// <summary>Reads the member list from the etcd on one host, with that host's client certificate.</summary>
     public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, CancellationToken cancellationToken)
         => QueryAsync(
             hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
             cancellationToken);
 
-    // The data has the ID also without a quorum. etcd is asked if a volume puts the data in another place than its flag says.
+    // Read the cluster ID from the data directory, which works without a quorum. Query etcd instead if a volume mount puts the data
+    // somewhere other than --data-dir says.
     private async Task<string?> ClusterIdAsync(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, EtcdTopology topology, EtcdClusterMember entry,
         CancellationToken cancellationToken)
@@ -232,7 +233,8 @@ internal sealed partial class ClusterImporter(
     private static EtcdMember Reached(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
-    // Reached as the topology says, or else by the address of its peer URL as the first one is.
+    // Uses the SSH settings of the known topology. An unlisted host is reached at its peer URL's address, with the first host's SSH
+    // settings.
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
@@ -242,7 +244,7 @@ internal sealed partial class ClusterImporter(
             : new(entry.Name, host) { SshTarget = first with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = null } };
     }
 
-    // A target that says no more than the member's address is none.
+    // An SSH target that only repeats the member's address is omitted.
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
@@ -264,7 +266,7 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // The page leaves it on the first host in another place than on the others.
+        // The kubeadm guide puts kubeadmcfg.yaml in a different place on the first host, so take it from any host that has it.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofAuthority = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
@@ -282,7 +284,8 @@ internal sealed partial class ClusterImporter(
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // kubeadm begins five minutes earlier since 1.28. What is not whole hours was not asked for so: a leaf that was cut to its CA's end.
+    // Since 1.28, kubeadm backdates certificates by five minutes. A validity that is not a whole number of hours was not configured: it
+    // comes from a leaf certificate that was shortened to its CA's expiry.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan whole = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;

@@ -2,11 +2,11 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>Decides which of the clusters on the hosts of a stale topology is that topology's cluster.</summary>
+/// <summary>Identifies the cluster that a stale topology describes, when its hosts may now belong to different clusters.</summary>
 internal static class ClusterRecognition
 {
     /// <summary>Returns the cluster's current ID; null if no host can be shown to belong to the cluster.</summary>
-    /// <param name="stale">The topology.</param>
+    /// <param name="stale">The stale topology.</param>
     /// <param name="ca">The CA certificate in the staging folder, or null.</param>
     /// <param name="hosts">The listed hosts that answered.</param>
     public static string? Identify(EtcdTopology stale, string? ca, IReadOnlyList<SurveyedHost> hosts)
@@ -16,7 +16,7 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // A restore changes the ID, but keeps the CA and the names. A host that missed the restore still has the known ID.
+        // A restore changes the cluster ID, but keeps the CA and the member names. A host that missed the restore still has the old ID.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -25,13 +25,13 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // After both a restore and a CA rotation only the names are left, so every listed host must have answered.
+        // After both a restore and a CA rotation, only the member names still match, so every listed host must have answered.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;
         }
 
-        // No host has data. The manifests still say which cluster they were written for.
+        // No host has data, so derive the cluster ID from a manifest.
         return hosts.FirstOrDefault(h => HasListedName(h) && h.Trusts(ca)) is { } host ? IdOfManifest(stale, host) : null;
 
         bool IsMajority(IEnumerable<SurveyedHost> cluster) => cluster.Count(HasListedName) > stale.Members.Count / 2;

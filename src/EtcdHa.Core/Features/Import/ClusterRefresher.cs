@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>Finds the current state of the cluster that a stale topology describes. It needs neither a quorum nor every host, and it
 /// changes nothing.</summary>
 /// <param name="given">The stale topology.</param>
-/// <param name="importer">Asks etcd for its members.</param>
+/// <param name="importer">Reads the member list from etcd.</param>
 internal sealed class ClusterRefresher(
     EtcdTopology given, string stagingPath, ClusterImporter importer, ISshConnector connector, SshTargetResolver targets,
     int throttleLimit, RunEvents events)
@@ -33,7 +33,8 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireFree(stagingPath);
         }
 
-        // The folder of another cluster that took over one of the addresses must not identify that cluster as this one.
+        // Ignore a staging folder that belongs to another cluster. That cluster may have taken over one of the addresses, and would be
+        // mistaken for this one.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -89,7 +90,7 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // If the member that is supposed to have the CA key has its other files but not the key, somebody has moved or removed the key.
+    // If the recorded CA key host has its CA certificate but not the key, the key was moved or deleted.
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
@@ -134,7 +135,7 @@ internal sealed class ClusterRefresher(
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
-    // The hosts with the cluster's data. If no host has data, the hosts that still have their member's manifest.
+    // Returns the hosts that have the cluster's data. If no host has data, returns the hosts that still have their member's manifest.
     private SurveyedHost[] Witnesses(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
@@ -148,7 +149,7 @@ internal sealed class ClusterRefresher(
                 && witnesses.Any(witness => h.Trusts(witness.Ca)));
     }
 
-    // The members in the order of initial-cluster.
+    // Returns the members in the order of initial-cluster.
     private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(string id, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(Witnesses(id));
@@ -191,7 +192,7 @@ internal sealed class ClusterRefresher(
         }
     }
 
-    // Commands keep kubeadmcfg.yaml current on every host. A manifest is current only about its own member.
+    // The cmdlets keep kubeadmcfg.yaml up to date on every host. A manifest is reliable only for its own member.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -211,7 +212,7 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // How to reach the host of a member. A new host is reached like the member's old host, or like the first one.
+    // Guesses the SSH target of a member's host. A new host gets the SSH settings of the member's old host, or else of the first host.
     private EtcdMember Guess(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;
@@ -226,7 +227,7 @@ internal sealed class ClusterRefresher(
         HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 
-    // Continues the listed member of the same name or, after a rename, of the same address.
+    // Starts from the topology's member with the same name or, after a rename, with the same address.
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);

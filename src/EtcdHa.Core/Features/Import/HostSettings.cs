@@ -6,13 +6,15 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>Copies the settings that hosts reveal into a topology: versions, extra arguments, ports, SANs and the key algorithm. A value
-/// that still fits the hosts stays where and how the operator wrote it.</summary>
+/// <summary>
+/// Copies settings from the hosts into a topology: versions, extra arguments, ports, SANs and the key algorithm. A value that still matches
+/// the hosts stays where and how the operator wrote it.
+/// </summary>
 internal static class HostSettings
 {
-    /// <param name="topology">Has the current members and token.</param>
+    /// <param name="topology">The topology, with the current members and cluster token.</param>
     /// <param name="hosts">The hosts that were inspected, by member name.</param>
-    /// <param name="warnings">Receives the hosts whose manifest no topology can describe.</param>
+    /// <param name="warnings">Receives a warning for each manifest that a topology cannot express.</param>
     public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, List<string> warnings)
     {
         Dictionary<string, EtcdTopology> views = [];
@@ -24,7 +26,7 @@ internal static class HostSettings
             }
             catch (EtcdTopologyException e)
             {
-                warnings.Add($"The settings in the manifest of {member} were not taken over. {e.Message}");
+                warnings.Add($"The settings in the manifest of {member} were not imported. {e.Message}");
             }
         }
 
@@ -51,8 +53,8 @@ internal static class HostSettings
         };
     }
 
-    // The settings of one host, as a topology with only that member. The manifest decides, because kubeadmcfg.yaml lies in the home of
-    // one SSH user and may be outdated.
+    // Returns the settings of one host as a topology with only that member. The manifest takes precedence, because kubeadmcfg.yaml is in
+    // the home directory of one SSH user and may be outdated.
     private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
     {
         if (FromConfig(topology, member, host) is { } configured && Writes(configured, host))
@@ -143,7 +145,7 @@ internal static class HostSettings
         }
     }
 
-    // Divides what the hosts have into the topology's list and each member's list.
+    // Splits the items found on the hosts into a shared list for the topology and one list per member.
     private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
         EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
@@ -178,7 +180,7 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // A member whose host was not inspected gets the names that were added to all the others.
+        // A member whose host was not inspected gets the SANs that were added to all other members.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -187,8 +189,8 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // The extra SANs of one certificate, in the order of kubeadmcfg.yaml. After a move the certificate still has the old address, so an
-    // address counts only if the configuration or the topology has it too.
+    // Returns the extra SANs of one certificate, in the order of kubeadmcfg.yaml. After a member has moved, its certificate still has the
+    // old address, so an IP address counts only if the configuration or the topology also lists it.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

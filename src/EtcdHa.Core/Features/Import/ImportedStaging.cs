@@ -4,20 +4,20 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>The certificates of a cluster that runs, as they are on its hosts.</summary>
-/// <param name="CaPem">The CA's file.</param>
-/// <param name="OfMembers">By member and kubeadm's base name.</param>
+/// <summary>The certificates found on the hosts of a running cluster.</summary>
+/// <param name="CaPem">The text of the CA file.</param>
+/// <param name="OfMembers">The PEM certificates, by member name and then by kubeadm's base name.</param>
 internal sealed record ImportedCertificates(
     string CaPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> OfMembers)
 {
-    /// <summary>The CA's key, as its host has it; null: it stays there. The caller clears it.</summary>
+    /// <summary>The CA key as read from its host, or null if it was not copied. The caller must zero the bytes.</summary>
     public byte[]? CaKey { get; init; }
 }
 
-/// <summary>The staging folder of a cluster that others built. Its members' keys stay on their hosts.</summary>
+/// <summary>The staging folder of an imported cluster. The members' keys stay on their hosts.</summary>
 internal static class ImportedStaging
 {
-    /// <summary>Refuses a folder that holds something else than what was imported before.</summary>
+    /// <summary>Throws unless the folder is empty or contains an earlier import.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderUsed</c>.</exception>
     public static void RequireFree(string stagingPath)
     {
@@ -29,7 +29,7 @@ internal static class ImportedStaging
         }
     }
 
-    /// <summary>Writes it; the same bytes stay untouched.</summary>
+    /// <summary>Writes the staging folder. Files whose content is unchanged are not rewritten.</summary>
     public static void Write(EtcdTopology topology, string stagingPath, ImportedCertificates certificates)
     {
         var folder = new StagingFolder(stagingPath);

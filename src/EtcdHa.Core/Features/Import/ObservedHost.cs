@@ -11,17 +11,18 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>A host on which some cluster's member runs, looked at before there is a topology.</summary>
-/// <param name="Manifest">The text of its manifest.</param>
-/// <param name="Settings">What its etcd runs with, or would. Paths are host paths.</param>
-/// <param name="KubeadmConfig">The kubeadm configuration in the SSH user's home; null: none.</param>
-/// <param name="KubeletVersion">What <c>kubelet --version</c> says; null: nothing.</param>
+/// <summary>A host that runs an etcd member, inspected before a topology exists.</summary>
+/// <param name="Manifest">The text of the etcd manifest.</param>
+/// <param name="Settings">The settings that etcd runs with, or would start with. Paths are host paths.</param>
+/// <param name="KubeadmConfig">The kubeadm configuration in the SSH user's home directory, or null if there is none.</param>
+/// <param name="KubeletVersion">The version from <c>kubelet --version</c>, or null if it is unknown.</param>
 internal sealed record ObservedHost(
     string HostName, string Manifest, EtcdCommandLine Settings, string? KubeadmConfig, string? KubeletVersion)
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // An etcd that no kubelet starts is in a unit of its own. API servers ask another host's etcd by its address.
+    // Detects an etcd that cannot be imported. An etcd that the kubelet did not start has its own systemd unit. An API server reaches a
+    // stacked etcd through a loopback address, and an external etcd through that host's address.
     private const string Script = """
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
@@ -36,7 +37,7 @@ internal sealed record ObservedHost(
 
         """;
 
-    // Certificates as they are, byte for byte; a key in the same file stays there.
+    // Prints a certificate file unchanged, except that a private key in the same file is removed and never leaves the host.
     private const string CertificateFunction = """
         certificate_text() {
             printf 'certificate|%s\n' "$({
@@ -46,17 +47,17 @@ internal sealed record ObservedHost(
 
         """;
 
-    /// <summary>The additional settings in its KubeletConfiguration at the default path, as JSON; null: none.</summary>
+    /// <summary>The additional settings in the KubeletConfiguration at the default path, as JSON, or null if there are none.</summary>
     public string? KubeletSetting { get; init; }
 
-    /// <summary>True when the member has <c>--force-new-cluster</c>.</summary>
+    /// <summary>Whether the member has <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster { get; init; }
 
-    /// <summary>The member's certificates and keys, where its etcd was told they are.</summary>
+    /// <summary>The paths of the member's certificates and keys, according to etcd's settings.</summary>
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
 
-    /// <summary>Where clients reach the etcd on the host itself.</summary>
+    /// <summary>The URL at which a client on the same host reaches etcd.</summary>
     /// <exception cref="EtcdHostException"><c>EtcdWithoutTls</c>.</exception>
     public MemberUrl ClientUrl
     {
@@ -69,8 +70,8 @@ internal sealed record ObservedHost(
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>EtcdNotFound</c>, <c>EtcdNotStaticPod</c>, <c>EtcdStacked</c>: there is no etcd, or one that
-    /// others look after.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdNotFound</c>, <c>EtcdNotStaticPod</c>, <c>EtcdStacked</c>: the host has no etcd, or
+    /// another tool manages its etcd.</exception>
     public static async Task<ObservedHost> AtAsync(HostSession session, CancellationToken cancellationToken)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(Unknown);
@@ -112,7 +113,7 @@ internal sealed record ObservedHost(
             => new(id, [session.HostName, .. what]) { Subject = session.HostName };
     }
 
-    /// <summary>The texts of the certificates by kubeadm's names, the CA's among them; what is not there is left out.</summary>
+    /// <summary>Returns the PEM certificates, including the CA's, by kubeadm's base names. Missing files are omitted.</summary>
     public async Task<IReadOnlyDictionary<string, string>> CertificatesAsync(HostSession session, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = CertificateFiles;

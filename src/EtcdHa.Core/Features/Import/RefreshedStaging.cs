@@ -5,8 +5,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>Updates a stale staging folder with what the hosts have now. Members' keys that no longer match are deleted. A CA key is
-/// never deleted, because this may be its only copy: it is renamed.</summary>
+/// <summary>
+/// Updates a stale staging folder from the hosts. Member keys that no longer match their certificates are deleted. A CA key is renamed
+/// instead of deleted, because the folder may hold its only copy.
+/// </summary>
 internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
 {
     private readonly StagingFiles _files = folder.Files;
@@ -36,7 +38,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // The host cannot confirm these certificates, and they may have been replaced too. The next command issues new ones.
+                // The host's certificates could not be read, and the staged copies may be outdated too. The next command issues new ones.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }

@@ -7,9 +7,11 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>A host that a stale topology leads to. It may hold a member of this cluster, a member of another cluster, or nothing.</summary>
+/// <summary>
+/// A host that was found through a stale topology. It may hold a member of this cluster, a member of another cluster, or nothing.
+/// </summary>
 /// <param name="Via">The member whose address and SSH settings reached the host.</param>
-/// <param name="Files">The manifest, also of a stopped member, and the settings. The manifest is empty if there is none.</param>
+/// <param name="Files">The manifest and the settings, even if the member is stopped. The manifest is empty if the host has none.</param>
 /// <param name="Certificates">The certificates on the host, by kubeadm's base names.</param>
 internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {
@@ -54,7 +56,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
         };
     }
 
-    /// <summary>True if the host trusts one of the CAs in a PEM text.</summary>
+    /// <summary>Checks whether the host trusts one of the CAs in a PEM text.</summary>
     public bool Trusts(string? cas)
         => Pem.Certificates(Ca ?? "").Any(own => Pem.Certificates(cas ?? "").Any(other => own.SequenceEqual(other)));
 

@@ -6,20 +6,25 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Chooses the CA key's host for a topology that names none. Only a first build chooses, and it takes the first member as the
-/// kubeadm guide does. An existing cluster may have been built without the key on purpose, so its hosts never get it by default.</summary>
+/// <summary>
+/// Chooses the host for the CA key if the topology names none. Only a first installation makes this choice, and it picks the first member,
+/// as the kubeadm guide does. An existing cluster may have been built without the key on purpose, so its hosts never get the key by
+/// default.
+/// </summary>
 internal static class CaKeyPlacement
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(30);
 
-    /// <summary>True if the topology names no host for the key and does not show that the cluster exists.</summary>
+    /// <summary>Returns whether the topology has neither a CA key host nor a cluster ID.</summary>
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
 
-    /// <summary>The topology with the choice made, if the hosts show a first build. Otherwise the same topology.</summary>
+    /// <summary>
+    /// Returns the topology with the CA key host set if this is a first installation. Otherwise, returns the topology unchanged.
+    /// </summary>
     /// <param name="looks">The hosts that were inspected.</param>
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> looks)
     {
-        // A CA that is still to be created belongs to a new cluster. Otherwise any host may show that the cluster exists.
+        // If the CA does not exist yet, the cluster is new. Otherwise, the cluster is new only if every host was inspected and is new.
         bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates || (looks.Count == topology.Members.Count && looks.All(IsNew));
         return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
     }
@@ -56,7 +61,9 @@ internal static class CaKeyPlacement
         }
     }
 
-    /// <summary>Writes the choice of a run into the operator's topology file, if that file does not have the field yet.</summary>
+    /// <summary>
+    /// Writes the CA key host that a run chose into the operator's topology file, unless the file already has that field.
+    /// </summary>
     /// <param name="topology">The topology of the run. The run wrote it into the staging folder.</param>
     public static void Record(EtcdTopology topology, string stagingPath, Action<string> warn)
     {
@@ -74,7 +81,7 @@ internal static class CaKeyPlacement
         }
         catch (EtcdTopologyException)
         {
-            // The file was moved or broken after it was imported. The staging folder has the choice.
+            // The file was moved or damaged after it was imported. The choice is still recorded in the staging folder.
             return false;
         }
     }
@@ -82,7 +89,7 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Certificates on another host do not count: Copy-EtcdMemberFiles -Member may reach the first member last.
+    // Only the first member's CA certificate counts, because Copy-EtcdMemberFiles -Member may copy to the other hosts first.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsNone: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

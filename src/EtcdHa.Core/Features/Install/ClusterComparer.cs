@@ -14,11 +14,11 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Compares a topology with its hosts and with the cluster that runs there. Changes nothing.</summary>
 internal sealed class ClusterComparer(ClusterContext context)
 {
-    /// <summary>True compares only the hosts, and does not query etcd.</summary>
+    /// <summary>Whether to compare only the hosts, without querying etcd.</summary>
     public bool SkipsMembers { get; init; }
 
-    /// <returns>What differs, member by member in the topology's order; empty when nothing does.</returns>
-    /// <exception cref="EtcdCertificateException">The members are to be asked and there is no client certificate.</exception>
+    /// <returns>The differences, grouped by member in topology order; empty if there are none.</returns>
+    /// <exception cref="EtcdCertificateException">etcd must be queried, but there is no client certificate.</exception>
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
         PlanRequest request, CancellationToken cancellationToken)
     {
@@ -37,11 +37,11 @@ internal sealed class ClusterComparer(ClusterContext context)
             }
         }, cancellationToken);
 
-        // Where most hosts agree on a digest it is the one expected; a tag alone names no content.
+        // A tag does not identify the image content, so expect the digest that most hosts have.
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
         (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await asking;
 
-        // A member that was stopped is told of once.
+        // Skip the health of stopped members: the host comparison already reports them as stopped.
         string[] stopped = [.. looks.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
         EtcdEndpointHealth[] judged = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], judged, list)];
@@ -73,7 +73,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         return rows;
     }
 
-    // A member that an upgrade has held back is a state of that upgrade, not drift. Returns the command that finishes the upgrade.
+    // Returns the command that finishes a pending upgrade of this member. A member that has not been upgraded yet is not drift.
     private async Task<string?> UnfinishedUpgradeAsync(MemberFacts look, CancellationToken cancellationToken)
     {
         if (look.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(look.Target.Topology))

@@ -8,7 +8,7 @@ using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>One plan of an install, with the actions and the verification of <see cref="InstallProcedure"/>.</summary>
+/// <summary>Runs and verifies one installation plan for <see cref="InstallProcedure"/>.</summary>
 internal sealed class ClusterInstaller
 {
     private readonly ClusterContext _context;
@@ -20,8 +20,8 @@ internal sealed class ClusterInstaller
     private EtcdRun _run;
     private bool _isVerified;
 
-    /// <param name="approved">The plan that was confirmed. An earlier run may have taken some of its steps.</param>
-    /// <param name="planned">What is left to do.</param>
+    /// <param name="approved">The confirmed plan. An earlier run may have completed some of its steps.</param>
+    /// <param name="planned">The current plan, which has only the remaining steps.</param>
     public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, Planned planned, InstallOptions options)
     {
         (_context, Request, _planned, _options) = (context, request, planned, options);
@@ -38,7 +38,7 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // The steps have the flags that apply now, and the numbers of the approved plan.
+        // Use the flags of the current steps, but keep the step numbers of the approved plan.
         _recorder = new(_run, context.Events, context.Clock)
         {
             Steps = [.. approved.Steps.Select(s => PlanDrift.Same(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
@@ -55,7 +55,7 @@ internal sealed class ClusterInstaller
 
     public MemberRunner Members { get; }
 
-    /// <summary>True if the plan starts a majority of a cluster of which no member runs.</summary>
+    /// <summary>Whether the plan starts a majority of the members of a cluster that has no running member.</summary>
     public bool StartsCluster
         => !Plan.IsEmpty && !Plan.Hosts.Any(h => h.IsEtcdRunning) && Request.Members.Count > Request.Topology.Members.Count / 2;
 
@@ -106,10 +106,12 @@ internal sealed class ClusterInstaller
         }
     }
 
-    /// <summary>Checks the files of the hosts that have not failed, waits until their members are healthy, and records the ID of a new
-    /// cluster. Wrong files and unhealthy members are reported.</summary>
-    /// <returns>The topology afterwards.</returns>
-    /// <exception cref="HostsFailedException">All hosts have failed before.</exception>
+    /// <summary>
+    /// Checks the files on the hosts that have not failed, waits until their members are healthy, and records the ID of a new cluster.
+    /// Reports invalid files and unhealthy members as errors.
+    /// </summary>
+    /// <returns>The updated topology.</returns>
+    /// <exception cref="HostsFailedException">All hosts have already failed.</exception>
     public async Task<EtcdTopology> VerifyAsync(CancellationToken cancellationToken)
     {
         if (Installed.Length == 0)
@@ -139,7 +141,7 @@ internal sealed class ClusterInstaller
         {
             Files = files,
             Health = rows,
-            Reason = wrong.Length > 0 ? "some files are not as desired" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "",
+            Reason = wrong.Length > 0 ? "some files failed verification" : why.Length > 0 ? $"the cluster is not healthy: {why}" : "",
         };
         if (why.Length > 0)
         {
@@ -166,7 +168,7 @@ internal sealed class ClusterInstaller
 
     private static bool IsDone(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
 
-    // An interrupted run may have left nothing to do on a host but to end its journal.
+    // Even if a host needs no changes, an interrupted run may have left a journal there that must be closed.
     private Task FinishChangesAsync(CancellationToken cancellationToken)
     {
         if (!Plan.IsEmpty)
@@ -180,14 +182,14 @@ internal sealed class ClusterInstaller
             cancellationToken);
     }
 
-    // A member that was started on existing data may have other data than its peers, and still answer as healthy.
+    // A member that was started on existing data can report healthy even if its data differs from its peers.
     private async Task CompareDataAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         ClusterView view = await _context.With(topology).ObserveAsync([], cancellationToken);
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Until its host sees an etcd there is nobody to ask for health, and asking takes the time of those who start it.
+    // Wait for the etcd process first. Health checks before then cannot succeed, and they slow down the start of etcd.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -198,7 +200,7 @@ internal sealed class ClusterInstaller
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
         => MemberFilesChecker.Query(target, target.Expected(), _context.Clock.GetUtcNow());
 
-    // Returns why the cluster is not healthy, too; empty when it is.
+    // Also returns why the cluster is unhealthy, or an empty string if it is healthy.
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(CancellationToken cancellationToken)
     {
         (EtcdTopology topology, bool mayChange) = (_run.Topology, !_options.IsDryRun);
@@ -212,7 +214,7 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // A run that may not change anything restarts nothing, so the last crash is still the reason.
+        // A dry run restarts nothing, so the last crash explains the failure regardless of its age.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new HealthReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));
@@ -225,7 +227,7 @@ internal sealed class ClusterInstaller
             {
                 string? coming = _options.CatchUpTimeout is not null && row.MemberId is null
                     ? await ComingAsync(topology, row.Member!, now, cancellationToken) : null;
-                _context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until it is healthy: {row.Error}");
+                _context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until etcd is healthy: {row.Error}");
             }
 
             await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
@@ -240,7 +242,7 @@ internal sealed class ClusterInstaller
         {
             HostSession session = await _context.Hosts.OpenAsync(member, cancellationToken);
             return await session.QueryAsync(DataDirectoryState.ReceivedQuery(topology), cancellationToken) is { } came
-                ? $"Getting the data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
+                ? $"Receiving data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
         }
         catch (EtcdHaException)
         {

@@ -9,20 +9,21 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>A plan with what it was made of.</summary>
-/// <param name="Plan">Null when a host could not be looked at or is not fit: a plan that leaves out a host would be none.</param>
+/// <summary>A plan and the inputs that it was computed from.</summary>
+/// <param name="Plan">Null if any host could not be inspected or failed a check, because a plan must cover every host.</param>
 internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
 
-/// <summary>Makes plans from the staging folder, the hosts and the cluster, and writes nothing anywhere.</summary>
+/// <summary>Creates plans from the staging folder, the hosts and the running cluster. Changes nothing.</summary>
 internal sealed class ClusterPlanner(ClusterContext context)
 {
     private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
 
-    /// <exception cref="EtcdCertificateException">What the staging folder holds is wrong or has expired; no host was asked.</exception>
+    /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
+    /// contacted.</exception>
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<Planned> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
-        // A token made now and kept in the plan: so every text of a new cluster has its bytes, and they can be shown and held to.
+        // Generate the token now and store it in the plan, so that the plan can show and enforce the exact content of each text file.
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = Look(request, now);
@@ -47,7 +48,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             }
         }
 
-        // What restarting each member means for the cluster that runs.
+        // Evaluate the effect of each member's restart on the quorum of the running cluster.
         Dictionary<string, EtcdQuorumDecision> decisions = [];
         MemberFacts[] restarted =
             [.. changes.Where(c => c.Value.Changes.Any(step => c.Value.RestartsEtcd(step.Change))).Select(c => c.Key)];
@@ -59,12 +60,12 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // Those that do not serve are worked on first, and the others only once they do.
+                // Unhealthy members are changed first and must recover, so they count as healthy when a healthy member restarts.
                 ClusterView then = view.Find(member) is { Service: EtcdMemberService.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
-            // A member that would not come back as itself is told to have failed, and then there is no plan.
+            // If the member would not rejoin under its own identity after the restart, report its host as failed. No plan is created.
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
@@ -88,7 +89,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         return new Planned(plan is null ? null : plan with { Warnings = warnings }, staged, looks);
     }
 
-    /// <summary>Refuses a plan whose steps on the workstation no longer match the staging folder. No host is connected to.</summary>
+    /// <summary>Rejects a plan whose workstation steps no longer match the staging folder. Does not connect to any host.</summary>
     /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
     {
@@ -96,10 +97,10 @@ internal sealed class ClusterPlanner(ClusterContext context)
         PlanDrift.Refuse(plan, Plan(request, Look(request, now), [], NoDecisions, now));
     }
 
-    /// <summary>The request that makes the same plan again.</summary>
+    /// <summary>Returns the request that re-creates the plan.</summary>
     public static PlanRequest RequestOf(EtcdPlan plan)
     {
-        // A resumed first build stays one, although the members that did start may have given the cluster its ID.
+        // A resumed first installation keeps the plan's cluster ID, even if an ID was recorded after some members started.
         EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
         if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
         {
@@ -123,7 +124,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
-        // /etc/kubernetes and the manifest folder are wanted by several parts; the first one makes them.
+        // Several phases need /etc/kubernetes and the manifest folder. Only the first of these phases creates them.
         (EtcdPlanPhase, StepChange)[] changes =
         [
             .. InstallProcedure.OnHosts.SelectMany(
@@ -142,7 +143,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         }
         catch (EtcdCertificateException e)
         {
-            warnings.Add($"How the running cluster is could not be asked: {e.Message}");
+            warnings.Add($"The state of the running cluster could not be queried: {e.Message}");
             return null;
         }
     }
@@ -176,7 +177,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         Before = step.Before is null ? null : new EtcdPlanState { Sha256 = Sha256(step.Before) },
         After = new EtcdPlanState { Sha256 = step.After is null ? null : Sha256(step.After) },
 
-        // A new topology is shown whole: everything else that is new follows from it.
+        // Show a new topology in full, because all other new files are derived from it.
         Diff = step is { After: { } after } and ({ Before: not null } or { Member: null })
             ? TextDiff.Unified(step.Before ?? "", after)
             : "",

@@ -7,7 +7,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>kubeadmcfg.yaml and the pki tree come to the host.</summary>
+/// <summary>Copies kubeadmcfg.yaml and the pki directory to the host.</summary>
 internal sealed class FilesPhase : HostPhase
 {
     public override EtcdPlanPhase Part => EtcdPlanPhase.Files;
@@ -29,7 +29,7 @@ internal sealed class FilesPhase : HostPhase
 
     public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // Read when connected: keys are not kept in memory while other hosts are worked on.
+        // Read the keys only after connecting, so that they are not kept in memory while other hosts are processed.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         return MemberFilesCopier.CopyAsync(
@@ -38,8 +38,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
-    // Keys that the staging folder no longer has must be on the host, and its certificates'. The CA's, which no etcd reads, may be kept
-    // elsewhere.
+    // Keys that were removed from the staging folder must exist on the host and match their certificates. The CA key is exempt: etcd does
+    // not read it, and it may be stored elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);
@@ -61,7 +61,7 @@ internal sealed class FilesPhase : HostPhase
             throw new EtcdHostException(EtcdError.HostKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
         }
 
-        // Without openssl on the host the certificate beside it stands for the key.
+        // If the host has no openssl to read the key, compare the key's certificate instead.
         bool IsKept(string name)
         {
             string certificate = name[..^".key".Length] + ".crt";

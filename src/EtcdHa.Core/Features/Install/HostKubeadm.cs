@@ -9,10 +9,12 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Asks kubeadm on a host, which also knows the Kubernetes versions that no table here has. Nothing is changed.</summary>
+/// <summary>
+/// Queries kubeadm on a host without changing the host. This also works for Kubernetes versions that EtcdHa's built-in tables do not cover.
+/// </summary>
 internal static class HostKubeadm
 {
-    // Exit status of the scripts below: the host has no kubeadm; the member's configuration was not copied yet; there is no unshare.
+    // Exit codes of the scripts below: kubeadm is missing, the member's configuration has not been copied yet, and unshare is missing.
     private const int Missing = 71;
     private const int ConfigMissing = 72;
     private const int UnshareMissing = 73;
@@ -26,8 +28,10 @@ internal static class HostKubeadm
 
     private static readonly TimeSpan Time = TimeSpan.FromMinutes(2);
 
-    /// <summary>The manifest that <c>kubeadm init phase etcd local</c> writes of the member's copied configuration. It writes into a folder
-    /// that only it sees, so that the kubelet runs nothing of it.</summary>
+    /// <summary>
+    /// Returns the manifest that <c>kubeadm init phase etcd local</c> generates from the member's copied configuration. kubeadm writes to a
+    /// private mount, so the kubelet never sees or runs this manifest.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
     public static async Task<(string Version, string Manifest)> ManifestAsync(
         HostSession session, MemberTarget site, CancellationToken cancellationToken)
@@ -49,7 +53,7 @@ internal static class HostKubeadm
             printf 'manifest|%s\n' "$written"
             exit $status
             """;
-        RemoteOutput answer = await session.RunAsync("ask kubeadm for the manifest", script, Time, cancellationToken);
+        RemoteOutput answer = await session.RunAsync("generate the manifest with kubeadm", script, Time, cancellationToken);
         string version = answer.Answer.Value("version") ?? "";
         return answer.ExitCode switch
         {
@@ -65,8 +69,8 @@ internal static class HostKubeadm
             => new(id, [site.HostName, .. arguments]) { Subject = site.Member };
     }
 
-    /// <summary>What <c>kubeadm config images list</c> prints on a host.</summary>
-    /// <param name="version">The Kubernetes version; null: kubeadm's own.</param>
+    /// <summary>Returns the images that <c>kubeadm config images list</c> prints on a host.</summary>
+    /// <param name="version">The Kubernetes version; null to use kubeadm's own version.</param>
     /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmImagesFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
     public static async Task<IReadOnlyList<EtcdContainerImage>> ImagesAsync(
@@ -82,7 +86,7 @@ internal static class HostKubeadm
             printf 'image|%s\n' $images
             """;
         RemoteOutput answer =
-            await shell.RunAsync(new RemoteScript("ask kubeadm for its images", script) { Timeout = Time }, cancellationToken);
+            await shell.RunAsync(new RemoteScript("list kubeadm's images", script) { Timeout = Time }, cancellationToken);
         return answer.ExitCode switch
         {
             0 => [.. answer.Answer.Values("image").Select(image => Read(image, answer.Answer.Value("kubernetes") ?? ""))],

@@ -4,36 +4,40 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// One part of a procedure on a member's host. A planner, a run, a comparison and a dry run all walk a list of these and know none by name:
-/// what a phase looks at, what it decides, how it does it, and what of it can be found different later stand here, in one place.
+/// One phase of a procedure on a member's host. Each phase defines what it inspects, which changes it plans, how it applies them, and how
+/// it detects drift. The planner, the run, the comparison and the dry run all iterate over a list of phases without depending on specific
+/// ones.
 /// </summary>
 internal abstract class HostPhase
 {
-    /// <summary>What its steps are filed under.</summary>
+    /// <summary>The plan phase that this phase's steps are listed under.</summary>
     public abstract EtcdPlanPhase Part { get; }
 
-    /// <summary>What is being done, for a progress.</summary>
+    /// <summary>The progress text for this phase.</summary>
     public abstract string Doing { get; }
 
-    /// <summary>True when etcd starts by it: then every host must be as far, as a new cluster needs a majority to start together.</summary>
+    /// <summary>
+    /// Whether this phase starts etcd. If so, all hosts must finish the earlier phases first, because a new cluster needs a majority of its
+    /// members to start together.
+    /// </summary>
     public virtual bool StartsEtcd => false;
 
     public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
 
-    /// <summary>What it would change on a host that was looked at. Pure.</summary>
-    /// <param name="staged">The member's files in the staging folder, some perhaps still to be made.</param>
-    /// <returns>One change a step, unchanged ones too.</returns>
-    /// <exception cref="EtcdHaException">The host is not fit for it, or holds what must not be replaced.</exception>
+    /// <summary>Returns the changes that this phase would make on an inspected host. Has no side effects.</summary>
+    /// <param name="staged">The member's files in the staging folder. Some may not have been generated yet.</param>
+    /// <returns>One change per step, including steps that change nothing.</returns>
+    /// <exception cref="EtcdHaException">The host does not meet the requirements, or has files that must not be replaced.</exception>
     public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings);
 
-    /// <summary>Does it, on a host that it looks at once more.</summary>
+    /// <summary>Inspects the host again and applies the changes.</summary>
     public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
-    /// <summary>In what a host differs from what this phase would have made of it. Pure.</summary>
+    /// <summary>Returns the differences between a host and the desired state of this phase. Has no side effects.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);
 }
 
-/// <summary>What phases tell about a host beside its changes.</summary>
+/// <summary>The host facts and warnings that phases report in addition to their changes.</summary>
 internal sealed class PhaseFindings(EtcdPlanHost host)
 {
     public EtcdPlanHost Host { get; set; } = host;

@@ -5,11 +5,11 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Install-EtcdImage.</summary>
+/// <summary>The procedure behind Install-EtcdImage.</summary>
 internal sealed class ImageStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "pull-images", "Pull the etcd image")
 {
-    /// <summary>The time that a pull may take.</summary>
+    /// <summary>The timeout for an image pull.</summary>
     public required TimeSpan Timeout { get; init; }
 
     protected override string? Disruption => null;

@@ -10,11 +10,13 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The install as one phase of another procedure, such as a restore. Its exact plan depends on the phases before it, so the outer
-/// plan lists everything that it may change.</summary>
+/// <summary>
+/// Runs the installation as one phase of another procedure, such as a restore. The exact steps depend on the earlier phases, so the outer
+/// plan lists every change that the installation may make.
+/// </summary>
 internal static class InstallPhase
 {
-    /// <summary>Everything that <see cref="InstallProcedure.OnHosts"/> may change on these members' hosts.</summary>
+    /// <summary>Returns every change that <see cref="InstallProcedure.OnHosts"/> may make on the hosts of these members.</summary>
     /// <param name="effect">What the manifest does to etcd, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] Changes(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect) =>
     [
@@ -34,24 +36,29 @@ internal static class InstallPhase
     [
         .. Change.On(
             members, $"if they differ, write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}"),
-        .. Change.On(members.Where(topology.HoldsCaKey), "its host gets the CA's private key (caKeyHost)"),
+        .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host (caKeyHost)"),
     ];
 
     /// <param name="effect">As in <see cref="Changes"/>.</param>
     public static EtcdPhaseChange[] ManifestChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect)
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
-    /// <summary>The checks of Test-EtcdHost. They write temporary files and listen on etcd's ports. So they are not a precondition, which
-    /// runs without a lock and with -WhatIf, but the first phase.</summary>
-    /// <param name="anyData">True if it does not matter whose data the hosts have, because none of it stays.</param>
-    /// <param name="known">The facts of an install that follows at once; null if other phases come first.</param>
+    /// <summary>
+    /// Returns a phase that runs the Test-EtcdHost checks. The checks write temporary files and listen on etcd's ports, so they cannot be a
+    /// precondition: preconditions run without a lock and under -WhatIf.
+    /// </summary>
+    /// <param name="anyData">Whether to ignore the owner of the data on the hosts, because all of that data will be replaced.</param>
+    /// <param name="known">The host facts, if the installation follows immediately; null if other phases run first.</param>
     public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
         => new("preflight", $"Run the checks of Test-EtcdHost on {string.Join(", ", request.Members)}")
         {
             Verify = request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, token),
         };
 
-    /// <summary>Refuses a host that has another CA, which the install would refuse after earlier phases have changed the cluster.</summary>
+    /// <summary>
+    /// Rejects a host that has a different CA. Without this check, the installation would fail only after earlier phases had changed the
+    /// cluster.
+    /// </summary>
     public static Task RequireSameCaAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
     {
         StagingFolder folder = context.Staging;
@@ -64,9 +71,11 @@ internal static class InstallPhase
             cancellationToken);
     }
 
-    /// <summary>Runs the phases of <see cref="InstallProcedure"/> inside a phase of another procedure, which holds the locks. Hosts that
-    /// fail are reported.</summary>
-    /// <returns>Null if a host could not be planned.</returns>
+    /// <summary>
+    /// Runs the phases of <see cref="InstallProcedure"/> inside a phase of another procedure, which holds the locks. Reports each host that
+    /// fails.
+    /// </summary>
+    /// <returns>The record of the run; null if planning failed for a host.</returns>
     public static async Task<EtcdRun?> RunAsync(
         ClusterContext context, PlanRequest request, InstallOptions options, CancellationToken cancellationToken)
     {
@@ -92,7 +101,7 @@ internal static class InstallPhase
         }
         catch (HostsFailedException)
         {
-            // Each host has been reported.
+            // Each failed host has already been reported.
         }
 
         return install.Result;
@@ -119,7 +128,7 @@ internal static class InstallPhase
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsNone).Select(facts => facts.Member.Name)];
         rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsMended: true } || !unstarted.Contains(r.Member.Name))];
 
-        // Files that are not as wanted are steps of the plan, which was shown.
+        // Skip warnings that the installation fixes: the plan already showed them as steps.
         foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsMended))
         {
             context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");

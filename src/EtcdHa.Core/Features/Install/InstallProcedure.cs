@@ -6,7 +6,9 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>"Set up a High Availability etcd cluster with kubeadm": makes the staging folder and the hosts match the topology.</summary>
+/// <summary>
+/// Makes the staging folder and the hosts match the topology, following the guide "Set up a High Availability etcd cluster with kubeadm".
+/// </summary>
 /// <param name="request">The topology, the members to install and the settings.</param>
 internal sealed class InstallProcedure(ClusterContext context, PlanRequest request) : Procedure<ClusterInstaller>(context)
 {
@@ -15,12 +17,12 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     private KeyPool? _keys;
     private ClusterInstaller? _installer;
 
-    /// <summary>Runs a plan of Get-EtcdPlan. A change that this plan does not show is refused.</summary>
+    /// <summary>Creates a procedure that runs a plan from Get-EtcdPlan. It rejects any change that the plan does not show.</summary>
     public InstallProcedure(ClusterContext context, EtcdPlan saved)
         : this(context, ClusterPlanner.RequestOf(saved))
         => _approved = saved;
 
-    /// <summary>The parts that are done on every member's host.</summary>
+    /// <summary>The phases that run on every member's host.</summary>
     public static IReadOnlyList<HostPhase> OnHosts { get; } =
     [
         new KubeletPhase(),     // Configure the kubelet to be a service manager for etcd.
@@ -29,7 +31,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         new StaticPodPhase(),   // Create the static pod manifests.
     ];
 
-    /// <summary>Looks at everything that any part is about, in one round trip.</summary>
+    /// <summary>Collects the facts that all phases need from a host in one round trip.</summary>
     public static Task<MemberFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
         string[] texts = [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
@@ -72,7 +74,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
                 Apply = install.Members.PrepareAsync,
                 ContinuesWithoutFailedHosts = true,
             },
-            new("start-members", "Create the static pod manifests on all hosts at once, so that a new cluster has a majority")
+            new("start-members", "Create the static pod manifests on all hosts in parallel, so that a new cluster reaches quorum")
             {
                 Pending = Changes(together.Where(step => step.Phase == EtcdPlanPhase.StaticPod)),
                 Apply = install.Members.StartAsync,
@@ -85,7 +87,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             },
             new("verify-cluster", "Verify the members' files, and wait until etcd is healthy")
             {
-                // -WhatIf shows a plan that loses the quorum, and its summary says so.
+                // -WhatIf skips the preconditions, so it can show a plan that loses quorum. The plan's summary warns about the loss.
                 Preconditions = Options.IsDryRun ? [] : [_ => RequireQuorum(plan, Context.Settings), _ => Options.Check(plan)],
                 Verify = async token => Topology = await install.VerifyAsync(token),
                 IsAlwaysVerified = true,
@@ -102,7 +104,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         };
     }
 
-    // The first plan is the one that is confirmed. It has the token of a new cluster, so the second observation uses its topology.
+    // The user confirms the first plan. That plan has the generated token of a new cluster, so the second observation reuses its topology.
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
@@ -130,7 +132,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // The details of the plan list the files, and PlanDrift compares them between the two observations.
+    // A short summary is enough here: the plan's details list the files, and PlanDrift compares them between the two observations.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

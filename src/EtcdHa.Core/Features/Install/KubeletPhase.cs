@@ -4,7 +4,9 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The kubelet becomes the service manager of etcd: drop-in, configuration, restart.</summary>
+/// <summary>
+/// Configures the kubelet as the service manager for etcd: writes the drop-in and configuration, and restarts the kubelet.
+/// </summary>
 internal sealed class KubeletPhase : HostPhase
 {
     public override EtcdPlanPhase Part => EtcdPlanPhase.Kubelet;

@@ -4,7 +4,7 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Install-EtcdKubeletService.</summary>
+/// <summary>The procedure behind Install-EtcdKubeletService.</summary>
 internal sealed class KubeletStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "configure-kubelet", "Configure the kubelet to be a service manager for etcd")
 {

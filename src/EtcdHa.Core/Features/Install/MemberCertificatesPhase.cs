@@ -7,12 +7,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Certificates for members that are about to be installed again. The staged ones may name an old address. Their keys may also be
-/// lost: after an import, a refresh or Remove-EtcdStaging, a member's keys exist only on its host.</summary>
+/// <summary>
+/// Reissues certificates for members that are about to be reinstalled. The staged certificates may have an old address. Their keys may also
+/// be lost: after an import, a refresh or Remove-EtcdStaging, a member's keys exist only on its host.
+/// </summary>
 internal static class MemberCertificatesPhase
 {
-    /// <summary>The members that cannot be installed with the certificates in the staging folder. Changes nothing.</summary>
-    /// <param name="context">Its topology has the members as they are to be.</param>
+    /// <summary>Returns the members that cannot be installed with the certificates in the staging folder. Changes nothing.</summary>
+    /// <param name="context">The context, whose topology has the members in their desired state.</param>
     public static async Task<IReadOnlyList<EtcdMember>> FindAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -23,7 +25,7 @@ internal static class MemberCertificatesPhase
 
     /// <param name="members">The result of <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new("issue-certificates", "Issue certificates for members whose staged ones are invalid or have lost their keys")
+        => new("issue-certificates", "Reissue staged certificates that are invalid or have lost their keys")
         {
             Preconditions = [.. members.Select(member => (PhaseStep)(token => Task.Run(Of(context, member).RequireSigner, token)))],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],
@@ -31,7 +33,7 @@ internal static class MemberCertificatesPhase
             {
                 await Task.WhenAll(members.Select(member => Of(context, member).EnsureAsync(CertificateReplacement.Wrong, token)));
 
-                // The client certificate that was read for the observation may be one of those replaced.
+                // The client certificate that was loaded to observe the cluster may have just been replaced.
                 context.Etcd.ReloadCredentials();
             },
         };

@@ -9,10 +9,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>In what one host differs from the topology, from one look. Pure.</summary>
+/// <summary>Computes the differences between one host and the topology from a single inspection. Has no side effects.</summary>
 internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expected, DateTimeOffset now)
 {
-    private const string Absent = "not there";
+    private const string Absent = "absent";
 
     private readonly MemberTarget _target = facts.Target;
     private readonly string _manifest = BootstrapFlags.Keep(
@@ -37,7 +37,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
             Severity = severity,
         };
 
-    /// <summary>The kubelet's files and unit.</summary>
+    /// <summary>Returns the differences in the kubelet's files and unit.</summary>
     public IEnumerable<EtcdDifference> OfKubelet()
     {
         const string Expected = "running with its configuration";
@@ -49,19 +49,19 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
         catch (EtcdHostException e)
         {
-            // On a host without a fit kubelet nothing of it can be right.
+            // The kubelet is missing or unusable, so report one difference instead of comparing its files.
             return [Row(EtcdDifferenceKind.Kubelet, MemberSteps.KubeletUnit, Expected, e.Message)];
         }
     }
 
-    /// <summary>kubeadmcfg.yaml, certificates and keys.</summary>
+    /// <summary>Returns the differences in kubeadmcfg.yaml, the certificates and the keys.</summary>
     public IEnumerable<EtcdDifference> OfFiles() => facts.Answer.Of(MemberFilesChecker.Query(_target, expected, now))
         .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfEnd(file.Row)));
 
-    /// <summary>The manifest and its folder, and the process it started.</summary>
+    /// <summary>Returns the differences in the manifest, the manifest folder and the etcd process.</summary>
     public IEnumerable<EtcdDifference> OfStaticPod()
     {
-        const string Stopped = "stopped by Stop-EtcdMember; Start-EtcdMember starts it";
+        const string Stopped = "stopped by Stop-EtcdMember (run Start-EtcdMember to start it)";
         return facts.Etcd.Stopped is null ? OfManifestFolder()
             : [Row(EtcdDifferenceKind.Process, "etcd", Running, Stopped, EtcdCheckSeverity.Warning)];
     }
@@ -74,7 +74,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
                 ? OfManifest(c, found)
                 : OfChange(c)),
         .. (facts.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
-            EtcdDifferenceKind.ForeignFile, path, null, "there: the kubelet runs every file in this folder", EtcdCheckSeverity.Warning)),
+            EtcdDifferenceKind.ForeignFile, path, null, "present (the kubelet runs every file in this folder)", EtcdCheckSeverity.Warning)),
         .. OfProcess(),
     ];
 
@@ -84,7 +84,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         IEnumerable<EtcdDifference> ofText = found == _manifest ? []
             : ManifestDifference.Between(_manifest, found) switch
             {
-                null => [Row(Manifest, change.Path, "a pod that runs etcd", "not such a manifest")],
+                null => [Row(Manifest, change.Path, "a pod that runs etcd", "not an etcd manifest")],
                 [] => [Row(
                     Manifest, change.Path, "the topology's manifest",
                     TextDiff.Unified(found, FlagOrder.Like(_manifest, found)).TrimEnd('\n'))],
@@ -95,7 +95,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
     }
 
-    // A path's state beside the one wanted: what is told apart in the reasons of a plan is told apart here as typed rows.
+    // Compares a path with its desired state. Returns one typed row for each difference that a plan would list as a reason.
     private IEnumerable<EtcdDifference> OfChange(StepChange change)
     {
         PathState found = facts.State.Paths[change.Step.Target];
@@ -122,13 +122,13 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
     }
 
-    // What has ended is a finding of its own.
+    // Warns about a certificate that expires soon. An expired certificate is already reported as a file finding.
     private IEnumerable<EtcdDifference> OfEnd(EtcdFileCheck file)
         => file.NotAfter is { } end && end >= now && end < now + CertificateReview.Month
             ? [Row(
                 EtcdDifferenceKind.Certificate, file.Path,
                 "30 days or more" + (file.Path.EndsWith("/ca.crt", StringComparison.Ordinal) ? "" : " (Update-EtcdCertificate renews it)"),
-                $"ends {CertificateChecks.Time(end)}", EtcdCheckSeverity.Warning)]
+                $"expires {CertificateChecks.Time(end)}", EtcdCheckSeverity.Warning)]
             : [];
 
     private EtcdDifference OfFile(string path, FileFinding finding) => Row(
@@ -148,7 +148,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
 
-    // Where the manifest is right and the process is not, the kubelet did not restart it.
+    // If the manifest is correct but the process has different flags, the kubelet has not restarted etcd.
     private IEnumerable<EtcdDifference> OfProcess() => facts.Etcd.Own is [{ } process, ..]
         ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
             .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))

@@ -5,12 +5,13 @@ using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Brings a member's kubeadm configuration and pki tree to its host.</summary>
+/// <summary>Copies a member's kubeadm configuration and pki directory to its host.</summary>
 internal static class MemberFilesCopier
 {
-    /// <summary>Places what differs; the same bytes, owner and mode stay untouched.</summary>
-    /// <param name="replaceAuthority">True: a CA certificate that is another one is replaced.</param>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>: a running member may trust only the host's CA.</exception>
+    /// <summary>Writes the files that differ. Files that already have the desired content, owner and mode are not touched.</summary>
+    /// <param name="replaceAuthority">Whether to replace a different CA certificate on the host.</param>
+    /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>: the host has a different CA, which may be the only CA that a
+    /// running member trusts.</exception>
     public static async Task<EtcdMemberFiles> CopyAsync(
         HostSession session, MemberTarget target, IReadOnlyList<HostStep> steps, bool replaceAuthority, StepTools tools,
         CancellationToken cancellationToken)
@@ -32,8 +33,9 @@ internal static class MemberFilesCopier
         };
     }
 
-    /// <summary>Compares as <see cref="CopyAsync"/> does before it places anything. Pure.</summary>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>; <c>HostAuthorityUnknown</c>: it is still to be made.</exception>
+    /// <summary>Returns the changes that <see cref="CopyAsync"/> would make. Has no side effects.</summary>
+    /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>, or <c>HostAuthorityUnknown</c> if the host has a CA but the staging
+    /// folder has none yet.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
     {
         string ca = CaPath(target);

@@ -5,21 +5,24 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Copy-EtcdMemberFiles.</summary>
+/// <summary>The procedure behind Copy-EtcdMemberFiles.</summary>
 internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "copy-files", "Copy the certificates and kubeadm configurations")
 {
-    /// <summary>True replaces another CA's certificate on a host.</summary>
+    /// <summary>Whether to replace a different CA certificate on a host.</summary>
     public bool ReplacesCa { get; init; }
 
-    /// <summary>True for -WhatIf. The earlier steps of the guide have then written nothing, so the staging folder is not checked.</summary>
+    /// <summary>
+    /// Whether -WhatIf was specified. If so, the staging folder is not checked, because the earlier steps of the kubeadm guide wrote
+    /// nothing.
+    /// </summary>
     public bool IsDryRun { get; init; }
 
     protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless etcd uses it" : null;
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
 
-    // A running etcd uses the files at its next handshake, so expired or foreign certificates would cut off all members at once.
+    // A running etcd loads these files at its next TLS handshake, so expired or foreign certificates would disconnect all members.
     protected override void Check(EtcdMember member)
     {
         if (IsDryRun)
@@ -44,7 +47,7 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     protected override async Task<object> ApplyAsync(
         HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // The keys are read again here, so that they are not kept in memory while other hosts are worked on.
+        // Read the keys again here, so that they are not kept in memory while other hosts are processed.
         (IReadOnlyList<StagedFile> pki, string config) =
             StagedMember.Read(target.StagingPath, target.Member, Topology.HoldsCaKey(target.Member));
         return await MemberFilesCopier.CopyAsync(

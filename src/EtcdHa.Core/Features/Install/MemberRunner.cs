@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Takes a plan's steps on the members' hosts, with the code of the single steps and through the quorum guard.</summary>
-/// <param name="planned">The plan, and the facts that it was made of while the hosts were locked.</param>
+/// <summary>Runs a plan's steps on the members' hosts under the quorum guard, using the same code as the single-step cmdlets.</summary>
+/// <param name="planned">The plan, and the host facts that it was computed from while the hosts were locked.</param>
 internal sealed class MemberRunner(
     ClusterContext context, PlanRequest request, Planned planned, RunRecorder recorder, HostFailures failures)
 {
@@ -17,10 +17,10 @@ internal sealed class MemberRunner(
     public IReadOnlyList<EtcdMember> OneByOne { get; } =
         [.. request.Members.Where(m => planned.Plan!.Steps.Any(s => s.IsDisruptive && s.Member?.Name == m.Name))];
 
-    /// <summary>Does everything that does not start etcd, on the hosts that are not in <see cref="OneByOne"/>.</summary>
+    /// <summary>Runs all phases that do not start etcd on the hosts that are not in <see cref="OneByOne"/>.</summary>
     public Task PrepareAsync(CancellationToken cancellationToken) => TogetherAsync(startsEtcd: false, cancellationToken);
 
-    /// <exception cref="HostsFailedException">The cluster is new, and no majority of its hosts is ready.</exception>
+    /// <exception cref="HostsFailedException">The cluster is new, and too few of its hosts are ready to form a quorum.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         EtcdPlan plan = planned.Plan!;
@@ -36,7 +36,8 @@ internal sealed class MemberRunner(
         return TogetherAsync(startsEtcd: true, cancellationToken);
     }
 
-    /// <exception cref="HostsFailedException">A host has failed before. Its member may be down, so no other one is disrupted.</exception>
+    /// <exception cref="HostsFailedException">A host has already failed. Its member may be down, so no other member is
+    /// disrupted.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
     {
         if (failures.Count > 0)
@@ -69,7 +70,7 @@ internal sealed class MemberRunner(
         },
         cancellationToken);
 
-    // On a host without an etcd the next phase begins as soon as the one before only waits.
+    // On a host without etcd, the next phase starts as soon as the previous phase has nothing left to do but wait.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -78,7 +79,7 @@ internal sealed class MemberRunner(
         {
             TaskCompletionSource waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-            // What may surprise was told with the plan.
+            // Discard warnings, because they were already shown with the plan.
             StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,
@@ -98,7 +99,7 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // A running etcd may be disturbed only while no other member is worked on.
+    // A running etcd may be disrupted only while no other member is being changed.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.Part)];
@@ -108,16 +109,16 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // The answer to a batch that was applied may have been lost: then the next look found it as wanted.
+        // Mark the remaining steps as done. If the response to an applied batch was lost, the retry found nothing left to change.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);
         }
     }
 
-    private void Skip(EtcdMember member) => recorder.GiveUp(recorder.OpenAt(member), $"not disturbed: {failures}");
+    private void Skip(EtcdMember member) => recorder.GiveUp(recorder.OpenAt(member), $"skipped after a failure: {failures}");
 
-    // Whatever of a failed host's steps is left is given up.
+    // Reports a failed host and abandons its remaining steps.
     private void Abandon(EtcdMember member, Exception error)
     {
         failures.Events.HostFailed(member, error);

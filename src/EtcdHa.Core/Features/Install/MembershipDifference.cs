@@ -3,12 +3,12 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>In what a running cluster's members differ from a topology's.</summary>
+/// <summary>A difference between the members of a running cluster and the members of a topology.</summary>
 internal sealed record MembershipDifference(EtcdMember Member, string Target, string Expected, string Actual)
 {
-    /// <summary>Finds them. Pure.</summary>
-    /// <param name="anyone">The member that stands for what is about none.</param>
-    /// <param name="members">The members as the cluster names them; null when nobody told.</param>
+    /// <summary>Returns the membership differences. Has no side effects.</summary>
+    /// <param name="anyone">The member to report a difference under if the difference concerns no member of the topology.</param>
+    /// <param name="members">The cluster's member list; null if it could not be read.</param>
     public static IEnumerable<MembershipDifference> Find(
         EtcdTopology topology, EtcdMember anyone, IReadOnlyList<EtcdEndpointHealth> health, IReadOnlyList<EtcdClusterMember>? members)
     {
@@ -26,7 +26,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
         ];
     }
 
-    // A member that was added has no name before it starts.
+    // A newly added member has no name until it starts, so match it by its peer URL.
     private static bool Is(EtcdTopology topology, EtcdMember member, EtcdClusterMember found)
         => found.Name == member.Name || (found.Name.Length == 0 && found.PeerUrls.Contains(member.PeerUrl(topology)));
 
@@ -36,7 +36,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
         string url = member.PeerUrl(topology);
         if (members.FirstOrDefault(m => Is(topology, member, m)) is not { } found)
         {
-            yield return new(member, member.Name, $"a member at {url} (Repair-EtcdMember lets it join)", "not a member");
+            yield return new(member, member.Name, $"a member at {url} (Repair-EtcdMember adds it)", "not a member");
         }
         else if (found.Name.Length == 0)
         {
@@ -53,7 +53,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
             if (found.IsLearner)
             {
                 yield return new(
-                    member, member.Name, "a voting member (Repair-EtcdMember lets it vote)", $"member {found.Id} is a learner");
+                    member, member.Name, "a voting member (Repair-EtcdMember promotes it)", $"member {found.Id} is a learner");
             }
         }
     }

@@ -4,11 +4,11 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Makes the steps of a plan from what was found. Pure.</summary>
+/// <summary>Builds the steps of a plan from the inspected hosts. Has no side effects.</summary>
 internal sealed class PlanBuilder(
     EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
 {
-    /// <summary>The hosts' steps, numbered in the order in which a run takes them.</summary>
+    /// <summary>Returns the given steps followed by the hosts' steps, numbered in execution order.</summary>
     public IReadOnlyList<EtcdPlanStep> Steps(IEnumerable<EtcdPlanStep> before)
     {
         EtcdPlanStep[][] found =
@@ -17,14 +17,16 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // All hosts together, phase by phase, as a new cluster needs a majority to start; then those whose etcd must not be disturbed
-        // together with another's, one after the other.
+        // Hosts without disruptive steps run together, phase by phase, because a new cluster needs a majority to start. Hosts with
+        // disruptive steps follow, one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];
     }
 
-    /// <summary>SHA-256 over what was found at every path: kind, owner, mode and content hash; times are left out.</summary>
+    /// <summary>
+    /// Returns a SHA-256 hash of the type, owner, mode and content hash of every inspected path. Timestamps are not included.
+    /// </summary>
     public static string StateSha256(HostState state) => Sha256Sum.Of(string.Concat(state.Paths.OrderBy(p => p.Key, StringComparer.Ordinal)
         .Select(p => $"{p.Key}|{p.Value.Kind}|{p.Value.Owner}|{StepChange.Octal(p.Value.Mode)}|{p.Value.Sha256}\n")));
 
@@ -88,22 +90,22 @@ internal sealed class PlanBuilder(
         {
             _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
             { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
-                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} run, quorum {(members / 2) + 1}",
+                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} running, quorum {(members / 2) + 1}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
-                => $"etcd on {name} goes on while the kubelet restarts",
+                => $"etcd on {name} keeps running while the kubelet restarts",
             { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdPlanPhase.Files && IsCertificate(change.Path)
-                => $"etcd on {name} reads it at its next handshake, without a restart",
+                => $"etcd on {name} reloads this file at its next TLS handshake, without a restart",
             _ => "",
         };
     }
 
     private bool IsCertificate(string path) => path.StartsWith(topology.CertificatesDirectory, StringComparison.Ordinal);
 
-    private static string Effect(EtcdQuorumDecision? decision) => decision is null ? "what that means for the cluster could not be told"
-        : $"{decision.Staying} of {decision.Voters} stay, quorum {decision.Quorum}"
-            + (decision.Reason == EtcdQuorumReason.QuorumIsLost ? ": the quorum is lost already"
+    private static string Effect(EtcdQuorumDecision? decision) => decision is null ? "the effect on quorum is unknown"
+        : $"{decision.Staying} of {decision.Voters} stay healthy, quorum {decision.Quorum}"
+            + (decision.Reason == EtcdQuorumReason.QuorumIsLost ? ": quorum is already lost"
                 : decision.KeepsQuorum ? ""
-                : ": QUORUM IS LOST until it is back");
+                : ": QUORUM IS LOST until the member recovers");
 
     private int OthersRunning(EtcdMember member) => hosts.Count(h => h.Host.IsEtcdRunning && h.Host.Member.Name != member.Name);
 }

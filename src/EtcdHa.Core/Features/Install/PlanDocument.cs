@@ -7,8 +7,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>A plan as one JSON document: a fixed order of fields, LF, the same plan gives the same bytes. The topology is in it as its YAML
-/// text, a member as its name; a secret is not. Reading is strict: an unknown or missing field is an error.</summary>
+/// <summary>
+/// Reads and writes a plan as JSON. The output is deterministic, with a fixed field order and LF line endings. It contains the topology as
+/// YAML text, members as names, and no secrets. Reading is strict: an unknown or missing field is an error.
+/// </summary>
 internal static class PlanDocument
 {
     public const string ApiVersion = "etcdha/v1";
@@ -18,12 +20,12 @@ internal static class PlanDocument
 
     public static string Write(EtcdPlan plan) => JsonSerializer.Serialize(plan, Writing).ReplaceLineEndings("\n") + "\n";
 
-    /// <summary>SHA-256 of the document in lower-case hex: names a plan in locks and journals.</summary>
+    /// <summary>Returns the SHA-256 of the document in lower-case hex. The hash identifies a plan in locks and journals.</summary>
     public static string Sha256(EtcdPlan plan) => Sha256Sum.Of(Write(plan));
 
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: it is no plan, of another version, or does not fit
-    /// together.</exception>
-    /// <exception cref="EtcdTopologyException">Its topology cannot be read.</exception>
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: the document is not a plan, has a different version, or is
+    /// inconsistent.</exception>
+    /// <exception cref="EtcdTopologyException">The plan's topology cannot be read.</exception>
     public static EtcdPlan Read(string json, string fileName)
     {
         try
@@ -31,7 +33,7 @@ internal static class PlanDocument
             EtcdTopology topology = TopologyRules.Validate(TopologyFile.Read(TopologyOf(json, fileName), fileName)).Topology;
             EtcdPlan plan = JsonSerializer.Deserialize<EtcdPlan>(json, Options(topology))!;
             bool isNumbered = plan.Steps.Select(s => s.Number).SequenceEqual(Enumerable.Range(1, plan.Steps.Count));
-            return !isNumbered ? throw Invalid(fileName, "its steps are not numbered from 1 without a gap.")
+            return !isNumbered ? throw Invalid(fileName, "its steps are not numbered consecutively from 1.")
                 : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "its stagingPath is not absolute.")
                 : plan;
         }
@@ -41,7 +43,7 @@ internal static class PlanDocument
         }
     }
 
-    // Before the fields are looked at: another version's may have others, and members are known by the topology only.
+    // Runs before deserialization: another version may have different fields, and resolving member names requires the topology.
     private static string TopologyOf(string json, string fileName)
     {
         using JsonDocument document = JsonDocument.Parse(json);
@@ -69,7 +71,7 @@ internal static class PlanDocument
     private static EtcdPlanException Invalid(string fileName, string why, Exception? cause = null)
         => new(cause, EtcdError.EtcdPlanFileInvalid, fileName, why);
 
-    // To write, no topology is needed.
+    // The topology is needed only for reading.
     private static JsonSerializerOptions Options(EtcdTopology? topology) => new()
     {
         WriteIndented = true,
@@ -89,7 +91,7 @@ internal static class PlanDocument
         },
     };
 
-    // What is computed is no field, and only what may be null may be missing.
+    // Omits computed properties, and makes every non-nullable property required.
     private static void Fields(JsonTypeInfo type)
     {
         var nullability = new NullabilityInfoContext();
@@ -122,7 +124,7 @@ internal static class PlanDocument
     {
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
             => read((reader.TokenType == JsonTokenType.String ? reader.GetString() : null)
-                ?? throw new JsonException($"a {typeof(T).Name} is no text."));
+                ?? throw new JsonException($"an {typeof(T).Name} value must be a string."));
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(write(value));
     }

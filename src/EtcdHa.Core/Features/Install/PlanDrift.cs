@@ -2,15 +2,20 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Compares a plan with one that was made just now, of the same topology and settings. Nothing a plan shows is taken for true, as
-/// its file may have been edited: whatever can be known anew must be as it was shown. Pure.</summary>
+/// <summary>
+/// Compares a saved plan with a fresh plan for the same topology and settings. The saved plan is not trusted, because its file may have
+/// been edited, so every value that can be recomputed must match. Has no side effects.
+/// </summary>
 internal static class PlanDrift
 {
     private const int MostNamed = 5;
 
-    /// <summary>Refuses a plan that no longer fits: something is neither as it was when the plan was made, nor as the plan leaves
-    /// it.</summary>
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>, with host, target, before and now.</exception>
+    /// <summary>
+    /// Rejects an outdated plan. A plan is outdated if a target is neither in the state that the plan recorded nor in the state that the
+    /// plan produces.
+    /// </summary>
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>, with the host, the target, and the recorded and current
+    /// states.</exception>
     public static void Refuse(EtcdPlan plan, EtcdPlan now)
     {
         string[] all = [.. OfHosts(plan, now), .. OfSteps(plan, now)];
@@ -18,11 +23,13 @@ internal static class PlanDrift
         {
             string more = all.Length > MostNamed ? $"; and {all.Length - MostNamed} more" : "";
             string what = string.Join("; ", all.Take(MostNamed)) + more;
-            throw new EtcdPlanException(EtcdError.EtcdPlanDrifted, what + "; nothing was touched") { Subject = plan };
+            throw new EtcdPlanException(EtcdError.EtcdPlanDrifted, what + "; nothing was changed") { Subject = plan };
         }
     }
 
-    /// <summary>The step of <paramref name="steps"/> that is the same change as <paramref name="step"/>; null when there is none.</summary>
+    /// <summary>
+    /// Returns the step in <paramref name="steps"/> that has the same member and target as <paramref name="step"/>, or null.
+    /// </summary>
     public static EtcdPlanStep? Same(EtcdPlanStep step, IEnumerable<EtcdPlanStep> steps)
         => steps.FirstOrDefault(s =>
             s.Member?.Name == step.Member?.Name && s.HostName is null == step.HostName is null && s.Target == step.Target);
@@ -34,63 +41,64 @@ internal static class PlanDrift
             EtcdPlanHost shown = plan.Hosts.First(h => h.Member.Name == host.Member.Name);
             if ((shown.HostName, shown.KubeletVersion) != (host.HostName, host.KubeletVersion))
             {
-                yield return $"{shown} with kubelet {shown.KubeletVersion} is {host} with kubelet {host.KubeletVersion}";
+                yield return $"{shown} with kubelet {shown.KubeletVersion} is now {host} with kubelet {host.KubeletVersion}";
             }
         }
 
-        // A step elsewhere would be shown beside no host, and never be taken.
+        // A step for a host that the plan does not list would never be displayed or run.
         bool HasHost(EtcdPlanStep step) => plan.Hosts.Any(h => (h.Member.Name, h.HostName) == (step.Member?.Name, step.HostName));
         foreach (EtcdPlanStep step in plan.Steps.Where(s => s.HostName is not null && !HasHost(s)))
         {
-            yield return Text(step, "is on none of the plan's hosts");
+            yield return Text(step, "is on a host that the plan does not list");
         }
     }
 
-    // What a plan's step left is no drift: the same plan may be run again after it was interrupted.
+    // A step that has already been completed is not drift, so an interrupted plan can be run again.
     private static IEnumerable<string> OfSteps(EtcdPlan plan, EtcdPlan now)
     {
         foreach (EtcdPlanStep step in now.Steps)
         {
             if (Same(step, plan.Steps) is not { } planned)
             {
-                yield return Text(step, $"was right, is {Shown(step.Before)}: {step.Reason}");
+                yield return Text(step, $"needed no change, but is now {Shown(step.Before)}: {step.Reason}");
             }
             else if (step.Before != planned.Before && step.RestartsUnit is null)
             {
-                yield return Text(step, $"was {Shown(planned.Before)}, is {Shown(step.Before)}");
+                yield return Text(step, $"was {Shown(planned.Before)}, but is now {Shown(step.Before)}");
             }
             else if (step.After != planned.After && !(IsMadeInRun(planned) && step.After with { Sha256 = null } == planned.After))
             {
-                yield return Text(step, $"was to be {Shown(planned.After)}, is to be {Shown(step.After)} by topology and staging folder");
+                yield return Text(
+                    step, $"was planned as {Shown(planned.After)}, but the topology and staging folder now require {Shown(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
-                yield return Text(step, "etcd did not run, runs");
+                yield return Text(step, "would now restart etcd, which was not running when the plan was created");
             }
             else if ((step.Action, step.Diff) != (planned.Action, planned.Diff) || HasOtherReason(step, planned)
                 || (plan.KeepsQuorum && HasOtherEffect(step, planned)))
             {
-                yield return Text(step, $"is not what the plan shows, but {PlanText.Line(step)} {step.QuorumEffect}".TrimEnd());
+                yield return Text(step, $"now needs a different step: {PlanText.Line(step)} {step.QuorumEffect}".TrimEnd());
             }
         }
 
         if (plan.KeepsQuorum && !now.KeepsQuorum)
         {
             string effect = now.Steps.First(s => s.RestartsEtcd).QuorumEffect;
-            yield return "the running cluster went on answering, and would not any more: " + effect;
+            yield return "the plan would now cause a loss of quorum: " + effect;
         }
     }
 
-    // Certificates and keys are random: until they are made nobody knows their bytes. Everything else has its hash from the beginning.
+    // Certificates and keys are random, so their hashes are unknown until the run generates them. All other files have a planned hash.
     private static bool IsMadeInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // When an interrupted run goes on, a unit may restart for another reason, and fewer certificates are missing.
+    // When an interrupted run resumes, a unit may restart for a different reason and fewer certificates are missing. Neither is drift.
     private static bool HasOtherReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsMadeInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // How many others run may change as long as the quorum is kept; what is done to a running etcd may not.
+    // Ignore the numbers: member counts may change as long as quorum is kept, but the effect on a running etcd must stay the same.
     private static bool HasOtherEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));
@@ -101,5 +109,5 @@ internal static class PlanDrift
         => $"{(step.HostName is null ? "workstation" : $"{step.Member} ({step.HostName})")}: {step.Target} {what}";
 
     private static string Shown(EtcdPlanState? state)
-        => state is null ? "not there" : state.ToString() is { Length: > 0 } text ? text : "not known yet";
+        => state is null ? "absent" : state.ToString() is { Length: > 0 } text ? text : "not known yet";
 }

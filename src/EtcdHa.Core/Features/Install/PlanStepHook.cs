@@ -4,14 +4,14 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Lets the single steps' code change on a host what the plan says, and nothing else, and records it.</summary>
+/// <summary>Restricts the changes on a host to the steps in the plan, and records each change.</summary>
 internal sealed class PlanStepHook(IReadOnlyList<EtcdPlanStep> steps, string hostName, RunRecorder recorder) : IChangeHook
 {
     public Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
         if (changes.FirstOrDefault(c => StepOf(c) is null) is { } unplanned)
         {
-            string drift = $"{hostName}: {unplanned.Path} was right a moment ago: {unplanned.Reason}";
+            string drift = $"{hostName}: {unplanned.Path} has just changed: {unplanned.Reason}";
             throw new EtcdPlanException(EtcdError.EtcdPlanDrifted, drift) { Subject = hostName };
         }
 

@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Install;
 
 internal static class PlanStore
 {
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: it cannot be read, or is no plan.</exception>
+    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: the file cannot be read or is not a plan.</exception>
     public static EtcdPlan Load(string path)
     {
         try
@@ -17,7 +17,7 @@ internal static class PlanStore
         }
     }
 
-    /// <summary>Writes a plan file, whole or not at all.</summary>
+    /// <summary>Writes a plan file atomically.</summary>
     /// <exception cref="EtcdPlanException"><c>EtcdPlanFileExists</c>, <c>EtcdPlanFileUnwritable</c>.</exception>
     public static void Save(EtcdPlan plan, string path, bool replace)
     {

@@ -4,14 +4,16 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>A plan as text to read before it is run: what the hosts will run, whatever the steps are; one block for the workstation and one
-/// a host, <c>+</c> what is created, <c>~</c> what is updated, <c>&gt;</c> what is moved aside, <c>!</c> what is restarted, each with its
-/// reason, its difference, and what it means for the cluster; the summary last.</summary>
+/// <summary>
+/// Formats a plan for review. The text has the cluster's settings, one block for the workstation, one block per host, and the summary. Each
+/// step has a prefix (<c>+</c> create, <c>~</c> update, <c>&gt;</c> move aside, <c>!</c> restart), its reason, its diff, and its effect on
+/// quorum.
+/// </summary>
 internal static class PlanText
 {
     private const string Indent = "      ";
 
-    /// <summary>The text, lines ended by LF but the last.</summary>
+    /// <summary>Returns the plan as text, with LF between lines and no trailing newline.</summary>
     public static string Of(EtcdPlan plan)
     {
         var text = new StringBuilder();
@@ -20,7 +22,7 @@ internal static class PlanText
         foreach (EtcdPlanHost host in plan.Hosts)
         {
             string kubelet = host.KubeletVersion is { } version ? $", kubelet {version}" : "";
-            string etcd = host.IsEtcdRunning ? ", etcd runs" : "";
+            string etcd = host.IsEtcdRunning ? ", etcd is running" : "";
             Block(text, $"{host}{kubelet}{etcd}", plan.Steps.Where(s => s.HostName is not null && s.Member == host.Member));
         }
 
@@ -32,7 +34,7 @@ internal static class PlanText
         return text.Append(plan.Summary).ToString();
     }
 
-    /// <summary>One step in one line, <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c>.</summary>
+    /// <summary>Formats a step as one line, such as <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c>.</summary>
     public static string Line(EtcdPlanStep step)
     {
         string sign = step.Change switch
@@ -58,7 +60,7 @@ internal static class PlanText
             return;
         }
 
-        // By name, so that a setting that is added is shown.
+        // Use reflection, so that newly added settings are shown automatically.
         static IEnumerable<string> Changed<T>(string prefix, T settings)
             where T : new() => typeof(T).GetProperties()
             .Select(p => (p.Name, Value: p.GetValue(settings), Default: p.GetValue(new T())))
@@ -67,7 +69,7 @@ internal static class PlanText
         [
             $"image: {EtcdImage.For(plan.Topology)}",
             $"data: {plan.Topology.DataDirectory}",
-            $"made in: {plan.StagingPath}",
+            $"staging folder: {plan.StagingPath}",
             .. plan.Topology.ExtraArgs.Select(a => $"argument: {a}"),
             .. plan.Topology.Members.SelectMany(m => m.ExtraArgs.Select(a => $"argument of {m}: {a}")),
             .. plan.Topology.CaKeyHost is { } caKeyHost ? [$"CA key host: {caKeyHost}"] : Array.Empty<string>(),

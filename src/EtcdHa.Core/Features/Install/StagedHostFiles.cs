@@ -4,10 +4,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>What the staging folder holds for a member's host.</summary>
+/// <summary>Looks up the files that the staging folder has for a member's host.</summary>
 internal static class StagedHostFiles
 {
-    /// <summary>True for the host that gets the CA key.</summary>
+    /// <summary>Returns whether the host gets the CA key.</summary>
     public static bool IncludesCaKey(this MemberTarget target)
         => StagedMember.GetsCaKey(target.StagingPath, target.Topology, target.Member);
 

@@ -6,12 +6,14 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>What the staging folder holds and lacks, for a plan. Looking writes nothing; making it is what the cmdlets of the single steps
-/// do.</summary>
+/// <summary>
+/// The staging folder's part of a plan: the files that exist and the steps that create the missing files. Inspection writes nothing. The
+/// steps use the same code as the single-step cmdlets.
+/// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
 {
-    /// <exception cref="EtcdCertificateException">What is there is wrong or has expired.</exception>
+    /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or has expired.</exception>
     public static StagedPlan Look(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyPool? keys)
     {
@@ -21,7 +23,7 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // The first cluster ID is recorded outside plans, so a copy that lacks it, or already has it, needs no step for that.
+            // The first cluster ID is recorded outside of plans, so a staged topology that differs only in having an ID needs no step.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -48,11 +50,11 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The member's copy is still to be made, and known already.
+                // The member's copy of the CA certificate does not exist yet, but its content is already known.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // Without the cast null is an empty file.
+            // Without the cast, null would convert to an empty ReadOnlyMemory, which means an empty file.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -61,12 +63,12 @@ internal sealed record StagedPlan(
         }
     }
 
-    /// <summary>Begins to make the keys of a staging folder that has no certificates yet.</summary>
+    /// <summary>Starts generating keys in the background if the staging folder has no certificates yet.</summary>
     public static KeyPool? BeginKeys(EtcdTopology topology, int members, string stagingPath)
         => new StagingFolder(stagingPath).HasCertificates
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
-    // The hosts have the same ones, or get them by the plan.
+    // Warn about staged certificates that expire soon: the hosts already have them or will get them from the plan.
     private static IEnumerable<string> Ending(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
     {
         (string Name, DateTimeOffset? End)[] ending =
@@ -76,7 +78,7 @@ internal sealed record StagedPlan(
                 .Where(c => c.Item2 < now + CertificateReview.Month),
         ];
         return ending.Length == 0 ? []
-            : [$"Certificates end within 30 days, the first {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
+            : [$"Certificates expire within 30 days, the first on {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
                 + $"{string.Join(", ", ending.Select(c => c.Name))}. Update-EtcdCertificate -Within 30d renews them without a restart."];
     }
 
@@ -111,21 +113,23 @@ internal sealed record StagedPlan(
     }
 }
 
-/// <summary>Something to be made in the staging folder.</summary>
+/// <summary>A step that writes a file or certificates to the staging folder.</summary>
 internal sealed record WorkstationStep(string Action, EtcdMember? Member, string Target, EtcdChange Change, string Reason)
 {
-    /// <summary>A text file's content now; null when it is not there, or is no text.</summary>
+    /// <summary>The current content of a text file; null if the file does not exist or the target is not a text file.</summary>
     public string? Before { get; init; }
 
-    /// <summary>A text file's content then; null when it is no text.</summary>
+    /// <summary>The planned content of a text file; null if the target is not a text file.</summary>
     public string? After { get; init; }
 
-    /// <summary>Makes it at the time given, as the cmdlet of the single step does: it looks again and makes only what is missing.</summary>
+    /// <summary>
+    /// Runs the step with the given current time. Like the single-step cmdlet, it checks the folder again and creates only missing files.
+    /// </summary>
     public required Func<DateTimeOffset, CancellationToken, Task> MakeAsync { get; init; }
 
-    /// <summary>True when it needs nothing but what other steps make before it: all such are made at the same time.</summary>
+    /// <summary>Whether the step can run in parallel with other independent steps, after all remaining steps have finished.</summary>
     public bool IsIndependent { get; init; }
 }
 
-/// <summary>What goes to a member's host.</summary>
+/// <summary>The staged files to copy to a member's host.</summary>
 internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki);

@@ -4,11 +4,11 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Data directory and manifest: the kubelet starts etcd.</summary>
+/// <summary>Creates the data directory and the static pod manifest, so that the kubelet starts etcd.</summary>
 internal sealed class StaticPodPhase : HostPhase
 {
     public override EtcdPlanPhase Part => EtcdPlanPhase.StaticPod;
-    public override string Doing => "Placing the manifest";
+    public override string Doing => "Writing the manifest";
     public override bool StartsEtcd => true;
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => StaticPodInstaller.Queries(target);

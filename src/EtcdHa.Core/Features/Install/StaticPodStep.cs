@@ -6,7 +6,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Install-EtcdStaticPod.</summary>
+/// <summary>The procedure behind Install-EtcdStaticPod.</summary>
 internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "start-members", "Create the static pod manifests")
 {
@@ -14,7 +14,7 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
 
     public EtcdStaleData StaleData { get; init; }
 
-    /// <summary>True places the manifest without checking the member's files first.</summary>
+    /// <summary>Whether to write the manifest without checking the member's files first.</summary>
     public bool SkipsFileCheck { get; init; }
 
     protected override string Disruption => "replace the manifest and restart etcd";

@@ -5,8 +5,10 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>One step of the kubeadm guide on some members' hosts. The step compares and changes a host in one visit, so the plan lists what
-/// it may change. A host is locked at its first change, so a step with nothing to do locks none. Each host's result is a detail.</summary>
+/// <summary>
+/// Runs one step of the kubeadm guide on the hosts of selected members. The step inspects and changes a host in a single pass, so the plan
+/// lists every possible change. A host is locked only at its first change. Each host's result is reported as a detail of the operation.
+/// </summary>
 /// <param name="id">The id of the step's phase.</param>
 /// <param name="description">What the step does, as one instruction without a period.</param>
 internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, string id, string description)
@@ -15,7 +17,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
     private readonly ConcurrentBag<EtcdMember> _disruptive = [];
     private readonly ConcurrentBag<EtcdMember> _startedOnData = [];
 
-    /// <summary>What the step may do to a host whose etcd runs; null if it never disrupts etcd.</summary>
+    /// <summary>A description of how the step may disrupt a running etcd; null if the step never disrupts etcd.</summary>
     protected abstract string? Disruption { get; }
 
     private QuorumGuard Guard => field ??= Context.With(Topology).NewQuorumGuard();
@@ -55,7 +57,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
     protected abstract Task<object> ApplyAsync(
         HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
-    /// <summary>Throws if the step cannot run for a member. It contacts no host.</summary>
+    /// <summary>Throws if the step cannot run for a member. Does not contact any host.</summary>
     protected virtual void Check(EtcdMember member)
     {
     }
@@ -115,7 +117,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
         return result;
     }
 
-    // A member that was started on existing data may have other data than its peers, and still answer as healthy.
+    // A member that was started on existing data can report healthy even if its data differs from its peers.
     private async Task CompareDataAsync(CancellationToken cancellationToken)
     {
         if (_startedOnData.ToArray() is { Length: > 0 } started)

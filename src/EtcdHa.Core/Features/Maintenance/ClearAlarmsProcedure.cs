@@ -2,8 +2,9 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Clears all alarms of a running cluster, because one that stays stops the writes of every member.</summary>
-/// <param name="keepRevisions">How many revisions the compaction of a full database keeps; null frees no space.</param>
+/// <summary>Clears all alarms of a running cluster, because any remaining alarm blocks writes on every member.</summary>
+/// <param name="keepRevisions">The number of revisions to keep when a full database is compacted, or null to skip compaction and
+/// defragmentation.</param>
 internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRevisions) : Procedure<IReadOnlyList<EtcdAlarm>>(context)
 {
     public override bool WritesStagingFolder => false;

@@ -4,13 +4,13 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>The alarms of a running cluster. Each is cleared once what it was raised for is seen to be over, never before.</summary>
+/// <summary>Lists and clears the alarms of a running cluster. An alarm is cleared only after its cause is verified to be gone.</summary>
 internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
     // etcd raises NOSPACE again with the first write that would exceed the quota.
     private const double MostOfQuota = 0.9;
 
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: none serves. <c>EtcdAlarmsUnknown</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: no member is healthy. <c>EtcdAlarmsUnknown</c>.</exception>
     public static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
 
     /// <summary>Disarms all raised alarms of one kind, once their cause is verified to be gone. The caller holds the locks.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdStillFull</c>,
-    /// <c>EtcdSizeUnknown</c>: it was not cleared. <c>EtcdAlarmNotCleared</c>, <c>EtcdNotWritable</c>.</exception>
+    /// <c>EtcdSizeUnknown</c>: the alarm was not disarmed. <c>EtcdAlarmNotCleared</c>, <c>EtcdNotWritable</c>.</exception>
     public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)
     {
         ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);
@@ -45,7 +45,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         await RequireGoneAsync(alarms[0].Alarm, view, cancellationToken);
     }
 
-    /// <param name="keep">How many of the newest revisions stay, for clients that still read or watch from there.</param>
+    /// <param name="keep">The number of recent revisions to keep, for clients that still read or watch from them.</param>
     public async Task CompactAsync(long keep, CancellationToken cancellationToken)
     {
         EtcdMember endpoint = EndpointOf(await quorumGuard.ObserveAsync([], cancellationToken));
@@ -65,11 +65,11 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
                 await RequireRoomAsync(view, cancellationToken);
                 break;
             default:
-                throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, context.Topology, $"what alarm {alarm} means is not known");
+                throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, context.Topology, $"the alarm type {alarm} is unknown");
         }
     }
 
-    // The next write may raise it again.
+    // Tests a write, because the next write may raise the alarm again.
     private async Task RequireGoneAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
@@ -86,14 +86,15 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // What fills a database, where compaction does not help.
+    // Lists the prefixes with the most keys, to show what fills the database when compaction does not help.
     private async Task<string> MostKeysAsync(ClusterView view, CancellationToken cancellationToken)
     {
         try
         {
             IReadOnlyList<(string Prefix, long Keys)> all =
                 await context.Etcd.CallAsync(context.Topology, EndpointOf(view), EtcdMaintenance.Prefixes, cancellationToken);
-            return "; most keys: " + string.Join(", ", all.Take(3).Select(p => FormattableString.Invariant($"{p.Prefix} ({p.Keys})")));
+            return "; prefixes with the most keys: "
+                + string.Join(", ", all.Take(3).Select(p => FormattableString.Invariant($"{p.Prefix} ({p.Keys})")));
         }
         catch (EtcdClusterException)
         {
@@ -105,7 +106,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     {
         if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
         {
-            throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, other.Name, "it is not in the topology") { Subject = other };
+            throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, other.Name, "the member is not in the topology") { Subject = other };
         }
 
         EtcdDefragmentation[] full =
@@ -116,7 +117,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         if (full.Length > 0)
         {
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
-                + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", and its quota is not known")));
+                + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", quota unknown")));
             found += await MostKeysAsync(view, cancellationToken);
             throw new EtcdClusterException(EtcdError.EtcdStillFull, context.Topology, found) { Subject = context.Topology };
         }

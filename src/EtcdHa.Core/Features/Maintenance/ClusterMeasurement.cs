@@ -6,14 +6,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Reads the members' metrics, each through its host's SSH connection: the port is open on the host only.</summary>
+/// <summary>Reads each member's metrics through an SSH tunnel, because the metrics port is reachable only from the member's host.</summary>
 internal static class ClusterMeasurement
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Quarter = TimeSpan.FromMinutes(15);
 
-    /// <param name="interval">Time to measure; zero: what was counted since each etcd's start.</param>
-    /// <param name="failed">Told of a member that cannot be read; it has no rows.</param>
+    /// <param name="interval">How long to measure. Zero uses the totals since each member started.</param>
+    /// <param name="failed">Receives each member whose metrics cannot be read. Such a member has no rows in the result.</param>
     public static async Task<IReadOnlyList<EtcdMeasurement>> RunAsync(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, ClusterHosts hosts, TimeSpan interval,
         Action<EtcdMember, Exception> failed, TimeProvider clock, CancellationToken cancellationToken)
@@ -45,9 +45,11 @@ internal static class ClusterMeasurement
         }));
     }
 
-    /// <summary>What a page says, with the limits of etcd's documentation: FAQ (disks), and the alerts of etcd's own monitoring
-    /// mixin.</summary>
-    /// <param name="names">The members' names by their IDs.</param>
+    /// <summary>
+    /// Converts one member's metrics into measurements. The limits come from etcd's FAQ (for disks) and from the alerts in etcd's
+    /// monitoring mixin.
+    /// </summary>
+    /// <param name="names">The member names, by member ID.</param>
     public static IEnumerable<EtcdMeasurement> Rows(
         EtcdTopology topology, EtcdMember member, MetricsPage page, IReadOnlyDictionary<string, string> names)
     {
@@ -77,7 +79,7 @@ internal static class ClusterMeasurement
             Unit = m.Unit,
         });
 
-        // On average; a shorter time says what it counted.
+        // Returns the average count per 15 minutes. A count over a shorter time is not extrapolated.
         double? InQuarter(string name) => page.Count(name) * (page.Counted > Quarter ? Quarter / page.Counted.Value : 1);
     }
 

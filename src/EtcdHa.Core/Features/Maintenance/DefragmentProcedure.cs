@@ -4,7 +4,7 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Defragments the databases that have enough free space to be worth it.</summary>
+/// <summary>Defragments the databases that have enough free space to reclaim, according to the policy.</summary>
 internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, DefragmentationPolicy policy)
     : Procedure<IReadOnlyList<EtcdDefragmentation>>(context)
 {
@@ -14,7 +14,7 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         "Defragment " + string.Join(", ", state.Select(d => $"{d.Member} ({EtcdHealthText.Size(d.SizeBefore)}, {d.FreePercent} % free)")),
         [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
 
-    /// <returns>The databases that are worth it. The others are reported as unchanged.</returns>
+    /// <returns>The databases that the policy selects. The others are reported as unchanged.</returns>
     protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);

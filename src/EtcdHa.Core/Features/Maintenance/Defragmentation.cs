@@ -9,23 +9,23 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Defragments the members' databases, one after the other, the leader last, and only while all others are well.</summary>
+/// <summary>Defragments one member at a time, the leader last, and only while all other members are healthy.</summary>
 internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorumGuard, DefragmentationPolicy policy)
 {
-    // systemd kills what does not end by itself after a minute and a half.
+    // systemd kills a service that has not stopped after 90 seconds.
     private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
 
     private double _bytesPerSecond = double.PositiveInfinity;
 
-    /// <summary>How large the databases are.</summary>
-    /// <param name="view">A view with the hosts of the members.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSizeUnknown</c>: a member does not tell.</exception>
+    /// <summary>Returns the current size and quota of a member's database.</summary>
+    /// <param name="view">A cluster view that includes the member's host.</param>
+    /// <exception cref="EtcdClusterException"><c>EtcdSizeUnknown</c>: the member does not report its database size.</exception>
     public static EtcdDefragmentation Of(ClusterView view, EtcdMember member)
     {
         EtcdQuorumMember? found = view.Find(member);
         if (found?.Health?.DbSize is not { } size)
         {
-            string why = found?.Reason ?? "it is no member of the cluster";
+            string why = found?.Reason ?? "it is not a member of the cluster";
             throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, member.Name, why) { Subject = member };
         }
 
@@ -41,16 +41,17 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         };
     }
 
-    /// <summary>The phase that defragments these members.</summary>
+    /// <summary>Returns the phase that defragments the given members.</summary>
     public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
     {
         Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumStep.Defragment, members, token)],
         Pending = Change.On(
-            members, policy.IsOffline ? "stop etcd, defragment its database, and start it" : "defragment; it answers no request meanwhile"),
+            members,
+            policy.IsOffline ? "stop etcd, defragment its database, and start it" : "defragment; etcd answers no requests meanwhile"),
         Apply = token => RunAsync(members, token),
     };
 
-    /// <summary>Reports each member that is done. After a member fails, no other is changed.</summary>
+    /// <summary>Defragments the members and reports each result. Stops at the first failure.</summary>
     public Task RunAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         bool isFirst = true;
@@ -61,7 +62,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
             {
                 if (!isFirst && policy.Pause > TimeSpan.Zero)
                 {
-                    context.Events.Progress(member, "Waiting until the clients have caught up");
+                    context.Events.Progress(member, "Waiting for clients to catch up");
                     await Task.Delay(policy.Pause, context.Clock, token);
                 }
 
@@ -84,7 +85,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
         catch (EtcdSshException e) when (!policy.IsOffline)
         {
-            context.Events.Warning($"Whether the disk of {member} has room for it is not known: {e.Message}");
+            context.Events.Warning($"The free disk space on {member} could not be checked: {e.Message}");
         }
 
         context.Events.Progress(member, "Defragmenting");
@@ -102,9 +103,9 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
         else
         {
-            // While it sends a backup, etcd would wait for the end of that, and answer nobody.
+            // Stop a running backup first. etcd would wait for the snapshot transfer to finish, and block all requests meanwhile.
             bool wasSaving = session is not null
-                && (await session.RunAsync("end a backup", BackupUnits.End, BackupEndTime, cancellationToken, repeatable: true))
+                && (await session.RunAsync("stop the running backup", BackupUnits.End, BackupEndTime, cancellationToken, repeatable: true))
                     .ThrowIfFailed().Answer.Value("ended") is not null;
             try
             {
@@ -125,7 +126,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // The host of who leads now saves the data, and this one's run says so, where its last one was ended.
+    // Repeats the backup that was stopped. The current leader's host takes the backup. The member's host runs the service too, so that its
+    // status no longer shows the stopped run.
     private async Task SaveAgainAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
@@ -136,7 +138,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
     }
 
-    // etcd writes what is in use to a new file beside the old one, and ends where the disk is full.
+    // etcd copies the data in use to a new file next to the old one, and exits if the disk fills up.
     private async Task RequireRoomAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
         string path = context.Topology.DataDirectory;

@@ -1,24 +1,32 @@
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>When a database is worth the time in which its member answers nobody, and how it is done.</summary>
+/// <summary>
+/// The settings that decide when and how a database is defragmented. A member answers no requests during defragmentation.
+/// </summary>
 internal sealed record DefragmentationPolicy
 {
-    /// <summary>Free part of the file, in percent, and bytes; both must be reached.</summary>
+    /// <summary>
+    /// The minimum free share of the database file, in percent. The minimum in bytes, <see cref="Free"/>, must also be reached.
+    /// </summary>
     public int FreePercent { get; init; } = 45;
 
     public long Free { get; init; } = 100L << 20;
 
-    /// <summary>Time between two members, in which clients that were kept waiting catch up.</summary>
+    /// <summary>The pause between two members, which lets blocked clients catch up.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Longest time in which a member may answer nobody. The kubelet ends one that fails its liveness probe for 80 s (kubeadm: 8
-    /// times, 10 s apart).</summary>
+    /// <summary>
+    /// The longest time for which a member may be unresponsive. The kubelet restarts a member that fails its liveness probe for 80 s
+    /// (kubeadm: 8 failures, 10 s apart).
+    /// </summary>
     public TimeSpan LongestSilence { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>True: etcd is stopped for it.</summary>
+    /// <summary>Whether etcd is stopped for the defragmentation.</summary>
     public bool IsOffline { get; init; }
 
-    /// <summary>Near the quota less is enough.</summary>
+    /// <summary>
+    /// Checks whether a database should be defragmented. Above 80 % of the quota, more than 20 % of free space is enough.
+    /// </summary>
     public bool IsWorthIt(EtcdDefragmentation database)
     {
         long free = database.SizeBefore - (database.InUse ?? database.SizeBefore);

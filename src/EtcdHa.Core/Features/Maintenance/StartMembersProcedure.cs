@@ -11,7 +11,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
     protected override ProcedurePlan Plan(ClusterView state)
     {
-        // The first failure ends the phase, so members that are sure to start come first, and hosts that do not answer come last.
+        // The first failure stops the phase, so start the cleanly stopped members first and the unreachable hosts last.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
             .Where(m => m.State is not (EtcdMemberState.Serving or EtcdMemberState.Learning))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
@@ -21,7 +21,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         [
             new("start-members", "Start the members, and wait until they are healthy and have the same data as the others")
             {
-                Pending = Change.On(startable, $"put {MemberSteps.ManifestPath} back if it was stopped, and let the kubelet start etcd"),
+                Pending = Change.On(startable, $"restore {MemberSteps.ManifestPath} if needed, and let the kubelet start etcd"),
                 Apply = token => StartAsync(startable, state.Quorum.HasQuorum == true, token),
             },
         ])
@@ -46,7 +46,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         ClusterView view =
             await MemberStop.AwaitAsync(QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // With a quorum, the quorum guard has compared each member already.
+        // If the cluster had a quorum, the quorum guard has already compared each member's data.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

@@ -4,7 +4,7 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Stops members for work on their hosts. They stay members of the cluster.</summary>
+/// <summary>Stops members for host maintenance. They remain members of the cluster.</summary>
 internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members) : Procedure<ClusterView>(context)
 {
     public override bool WritesStagingFolder => false;

@@ -5,11 +5,11 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="IsListed">True if an earlier run has added the member to etcd's list.</param>
-/// <param name="HasOldData">True if the host has the data of a removed member of this cluster, which etcd would never accept.</param>
+/// <param name="IsListed">Whether an earlier run has added the member to etcd's member list.</param>
+/// <param name="HasOldData">Whether the host has the data of a removed member of this cluster, which etcd would never accept.</param>
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
-    /// <summary>True if an earlier run has passed the preflight. The host that it left half configured would not pass again.</summary>
+    /// <summary>Whether an earlier run has passed the preflight. The partly configured host would fail a second preflight.</summary>
     public bool IsResumed { get; init; }
 }
 
@@ -51,7 +51,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         EtcdMember added = TopologyRules.ValidateMember(newMember);
         MemberList list = await MemberList.ReadAsync(Context, added, added, cancellationToken);
 
-        // An earlier run may have come as far as the topology.
+        // An interrupted run may already have added the member to the topology.
         EtcdTopology current = list.Current;
         bool isInTopology = current.Members.Any(m => m.Name == added.Name);
         if (isInTopology && list.Find(added) is { IsLearner: false } found)

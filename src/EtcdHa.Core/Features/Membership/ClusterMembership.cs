@@ -19,7 +19,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>The checks and actions on one member that joins, leaves or changes. The caller holds the locks.</summary>
-/// <param name="context">Has the topology as it is to be, or for a removal as it is.</param>
+/// <param name="context">Holds the desired topology or, for a removal, the current topology.</param>
 internal sealed class ClusterMembership(ClusterContext context, EtcdMember member, EtcdPlanSettings install)
 {
     private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
@@ -29,12 +29,12 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     public EtcdMember Member => member;
 
-    /// <summary>The ID that <see cref="RemoveGracefullyAsync"/> has removed; empty before.</summary>
+    /// <summary>The member ID that <see cref="RemoveGracefullyAsync"/> removed. Empty until that method is called.</summary>
     public string RemovedId { get; private set; } = "";
 
     private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
 
-    /// <summary>Locks the hosts of this topology, which may have a host that the command's topology has not.</summary>
+    /// <summary>Locks the hosts of this topology, which may include a new host that is not in the command's topology.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
@@ -51,20 +51,23 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             cancellationToken),
         RequireVersionAsync(cancellationToken));
 
-    /// <summary>Plans the install of a host as it is now. What would make the install fail is reported.</summary>
+    /// <summary>Plans the installation on the host in its current state, and reports anything that would make it fail.</summary>
     public Task RequireInstallableAsync(CancellationToken cancellationToken)
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
-    /// <summary>For a host whose data will be moved aside first, so that its install cannot be planned yet.</summary>
+    /// <summary>
+    /// Checks only that the host has no different CA. Use it if the host's data will be moved aside first, so that the installation cannot
+    /// be planned yet.
+    /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
 
-    /// <param name="isCleared">True if the host's data is moved aside before the install.</param>
+    /// <param name="isCleared">Whether the host's data is moved aside before the installation.</param>
     public Phase Preflight(bool isCleared) => InstallPhase.Preflight(
         context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
 
-    /// <summary>Checks the new address of a member that moves. A peer that cannot reach it is reported.</summary>
-    /// <param name="id">The member's ID in etcd's list.</param>
+    /// <summary>Checks the new address of a member that moves, and reports each peer that cannot reach it.</summary>
+    /// <param name="id">The member's ID in etcd's member list.</param>
     /// <exception cref="EtcdHostException"><c>MemberIdentityChanges</c>, <c>EtcdMemberStopped</c>.</exception>
     public async Task RequireMovableAsync(string id, CancellationToken cancellationToken)
     {
@@ -84,17 +87,17 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task<ClusterView> RequireHealthyAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await ObserveUntilAsync(Serves, cancellationToken);
-        string why = view.Find(Member)?.Reason ?? "the cluster does not list it";
+        string why = view.Find(Member)?.Reason ?? "the member is not in etcd's member list";
         return Serves(view) ? view
             : throw new EtcdTimeoutException(EtcdError.EtcdNotBack, Member, context.Settings.HealthTimeout.TotalSeconds, why);
     }
 
-    /// <summary>Whether the member's host records an unfinished change with this finishing command.</summary>
+    /// <summary>Checks whether the member's host has a record of an unfinished change with the given finishing command.</summary>
     public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
         => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
             .Contains(finishCommand);
 
-    /// <summary>Whether the member's host has data of this cluster.</summary>
+    /// <summary>Checks whether the member's host has data of this cluster.</summary>
     public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)
         => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner
             is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
@@ -104,12 +107,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
 
     /// <summary>Makes the member's host match the topology, and waits until etcd is healthy. A failure is reported.</summary>
-    /// <param name="catchUp">As <see cref="InstallOptions.CatchUpTimeout"/>.</param>
+    /// <param name="catchUp">See <see cref="InstallOptions.CatchUpTimeout"/>.</param>
     public Task InstallAsync(TimeSpan? catchUp, CancellationToken cancellationToken)
         => InstallPhase.RunAsync(context, _request, new() { CatchUpTimeout = catchUp }, cancellationToken);
 
-    /// <param name="catchUp">The time that the learner has to get the cluster's data.</param>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotCaughtUp</c>: it is still a learner, which does not affect the quorum.</exception>
+    /// <param name="catchUp">How long to wait for the learner to catch up with the cluster.</param>
+    /// <exception cref="EtcdTimeoutException"><c>EtcdNotCaughtUp</c>: the member is still a learner, which does not affect the
+    /// quorum.</exception>
     public async Task PromoteAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
         string id = (await AwaitDataAsync(catchUp, cancellationToken)).Id!;
@@ -120,19 +124,19 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>Removes a learner that never started, because no other member could join while it is listed.</summary>
     public async Task RemoveUnstartedLearnerAsync(CancellationToken cancellationToken)
     {
-        // Such a learner has no name in etcd's list.
+        // A learner that never started has no name in etcd's member list, so its ID is used as its name.
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         if (view.Find(Member) is { IsLearner: true, Id: { } id } added && added.Name == id)
         {
             await RemoveAsync(id, onlyDead: true, cancellationToken);
             await ClearHostAsync(isForGood: false, cancellationToken);
             await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
-            context.Events.Warning($"{Member} never started, and was taken out again: the cluster goes on without it.");
+            context.Events.Warning($"{Member} never started and was removed again. The cluster continues without it.");
         }
     }
 
-    /// <summary>Removes the member from etcd's list.</summary>
-    /// <param name="onlyDead">True refuses if the member has become healthy in the meantime.</param>
+    /// <summary>Removes the member from etcd's member list.</summary>
+    /// <param name="onlyDead">Whether to refuse the removal if the member has become healthy in the meantime.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>, <c>EtcdMemberServes</c>.</exception>
     public Task RemoveAsync(string id, bool onlyDead, CancellationToken cancellationToken) => _quorumGuard.ChangeMembersAsync(
         new MemberRemoved(id), Removal, cancellationToken,
@@ -145,7 +149,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
         => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
-    /// <summary>The phase for <see cref="ClearHostAsync"/>. A host that leaves for good may be unreachable.</summary>
+    /// <summary>
+    /// Returns the phase that calls <see cref="ClearHostAsync"/>. A host that leaves the cluster permanently may be unreachable.
+    /// </summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
         Pending = Change.On(
@@ -161,7 +167,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         },
     };
 
-    /// <summary>Clears the alarm CORRUPT once those that are left have the same data: with it no member is added.</summary>
+    /// <summary>
+    /// Clears the CORRUPT alarm after verifying that the remaining members have the same data. No member can be added while the alarm is
+    /// active.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdAlarmNotCleared</c>.</exception>
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
     {
@@ -174,11 +183,12 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    /// <summary>Takes the manifest of a member that is none any more out, waits for etcd's end, and moves its data aside.</summary>
-    /// <param name="isForGood">True: also its certificates, and the kubelet's drop-in and configuration.</param>
-    /// <returns>What was moved; null when its host cannot be reached, or serves another cluster by now, which is told.</returns>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: nothing on the host was touched.</exception>
-    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the cluster has a member with that data; <c>EtcdStillRuns</c>.</exception>
+    /// <summary>Removes the manifest of a former member, waits for etcd to exit, and moves the data aside.</summary>
+    /// <param name="isForGood">Whether to also move aside the certificates and the kubelet's drop-in and configuration.</param>
+    /// <returns>The files that were moved. Returns null, after a warning, if the host is unreachable or now belongs to another
+    /// cluster.</returns>
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: nothing on the host was changed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member; <c>EtcdStillRuns</c>.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
         KubeletOptions options = KubeletOptions.Of(Topology, Member);
@@ -188,14 +198,14 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             return null;
         }
 
-        context.Events.Progress(Member, "Moving its data aside");
+        context.Events.Progress(Member, "Moving the data aside");
         try
         {
             HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
             HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
             if (seen.Data.Owner == EtcdDataOwner.AnotherCluster && isForGood)
             {
-                context.Events.Warning($"{session.HostName} was left as it is: {seen.Data.Text}.");
+                context.Events.Warning($"{session.HostName} was not changed: {seen.Data.Text}.");
                 return null;
             }
 
@@ -204,7 +214,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw refusal;
             }
 
-            // Another run may have brought the member back meanwhile, or the address is one of another member's host.
+            // Check that the data is not in use: another run may have added the member again, or the address may belong to another member's
+            // host.
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsListKnown, cancellationToken)).Quorum;
             if (!now.IsListKnown)
             {
@@ -223,14 +234,16 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         catch (EtcdSshException e)
         {
             context.Events.Warning(
-                $"{e.Message} What {Member} has on its host stays there. Before that host runs again beside the cluster, delete "
+                $"{e.Message} The files of {Member} were left on its host. Before that host can reach the cluster again, delete "
                 + $"{MemberSteps.ManifestPath} on it.");
             return null;
         }
     }
 
-    /// <summary>Brings the other members' kubeadmcfg.yaml, here and on their hosts, to who the members are. Nothing restarts: their
-    /// manifests name the members of their first start, which etcd never reads again.</summary>
+    /// <summary>
+    /// Writes the new member list to the other members' kubeadmcfg.yaml, in the staging folder and on their hosts. No member restarts: a
+    /// manifest lists the members at its first start, and etcd never reads that list again.
+    /// </summary>
     public async Task UpdateConfigsAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         StagedTopology.Write(topology, context.StagingPath);
@@ -252,7 +265,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
         void WarnNotUpdated(EtcdMember other, Exception error)
             => context.Events.Warning(
-                $"{other}: its kubeadmcfg.yaml still names the old members ({error.Message}). Install-EtcdCluster mends it.");
+                $"{other}: kubeadmcfg.yaml still lists the old members ({error.Message}). Run Install-EtcdCluster to update it.");
     }
 
     private bool Serves(ClusterView view) => view.Find(Member) is { Service: EtcdMemberService.Serving };
@@ -262,7 +275,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
-    // The new address may be another machine's. And a member that is stopped would not start there.
+    // The new address could belong to a different machine. Also refuse a stopped member, which would not start at the new address.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
@@ -270,7 +283,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
-            string change = $"{Topology.DataDirectory} there is to hold the data of member {id} → {found}";
+            string change = $"{Topology.DataDirectory} should hold the data of member {id} (found: {found})";
             throw new EtcdHostException(EtcdError.MemberIdentityChanges, session.HostName, Member.Name, change) { Subject = Member };
         }
 
@@ -280,7 +293,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Every other host tries a real connection to where the member is to listen. Nobody does yet: it is refused by the host itself.
+    // Every other host opens a test connection to the member's new peer address. Nothing listens there yet, so "connection refused" counts
+    // as reachable.
     private Task RequireReachableAsync(CancellationToken cancellationToken)
     {
         var desired = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
@@ -290,7 +304,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             async (other, token) =>
             {
                 HostSession session = await context.Hosts.OpenAsync(other, token);
-                RemoteOutput answer = await session.RunAsync("try a connection", script, TimeSpan.FromSeconds(30), token);
+                RemoteOutput answer = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), token);
                 CheckResult way = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
                 if (way.Severity == EtcdCheckSeverity.Error)
                 {
@@ -310,7 +324,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // etcd promotes from 90 % of the leader's index on, which may be far behind; and few entries may be much data.
+    // etcd allows promotion at 90 % of the leader's index. That can be far behind, and a few entries can hold a lot of data, so this limit
+    // is stricter.
     private static ulong MostBehind(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> AwaitDataAsync(TimeSpan limit, CancellationToken cancellationToken)
@@ -329,8 +344,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
             string how = found?.Health is { Healthy: true }
                 ? string.Create(CultureInfo.InvariantCulture, $"{has} of {desired} entries, {100 * has / Math.Max(1, desired)} %")
-                : found?.Reason ?? "the cluster does not tell of it";
-            context.Events.Progress(Member, $"Waiting until it has the cluster's data: {how}");
+                : found?.Reason ?? "the member is not in etcd's member list";
+            context.Events.Progress(Member, $"Waiting for the member to catch up: {how}");
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(EtcdError.EtcdNotCaughtUp, Member.Name, limit.TotalSeconds, how) { Subject = Member };

@@ -8,7 +8,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
 {
     public EtcdQuorum Cluster => cluster;
 
-    /// <summary>The topology as it is, with the running cluster's ID.</summary>
+    /// <summary>The current topology, with the running cluster's ID.</summary>
     public EtcdTopology Current => context.Topology with { ClusterId = cluster.ClusterId };
 
     /// <exception cref="EtcdTopologyException"><c>MembersOneAtATime</c>.</exception>
@@ -26,7 +26,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
             };
     }
 
-    /// <summary>Reads the list, and requires that every other member is a voter at its address in the topology.</summary>
+    /// <summary>Reads the member list, and requires that every other member is a voter at the address that the topology lists.</summary>
     /// <param name="before">The member that is to change.</param>
     /// <param name="after">The same member as an interrupted run may have left it.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>, <c>EtcdMembersDiffer</c>.</exception>
@@ -35,7 +35,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     {
         MemberList list = await ReadAsync(context, cancellationToken);
 
-        // A running cluster has a CA. The install would create another one, which no member trusts.
+        // Require the existing CA. Without it, the installation would create a new CA that no member trusts.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         EtcdMember[] expected = [.. context.Topology.Members.Where(m => m.Name != before.Name)];
         string[] differences =
@@ -43,21 +43,21 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
             .. list.Cluster.Members.Except([list.Find(before), list.Find(after)]).OfType<EtcdQuorumMember>()
                 .Where(m => m.IsLearner || !expected.Any(e => list.Find(e) == m))
                 .Select(m => $"{m.Name} ({string.Join(", ", m.PeerUrls)}) is {(m.IsLearner ? "a learner" : "not in the topology")}"),
-            .. expected.Where(m => list.Find(m) is null).Select(m => $"{m} is no member at {m.PeerUrl(context.Topology)}"),
+            .. expected.Where(m => list.Find(m) is null).Select(m => $"{m} is not a member at {m.PeerUrl(context.Topology)}"),
         ];
         return differences.Length == 0 ? list : throw list.Differs(string.Join("; ", differences));
     }
 
-    /// <summary>The entry at a member's address. The name alone may belong to another member by now.</summary>
+    /// <summary>Finds a member's entry by its peer URL, because its name may now belong to another member.</summary>
     public EtcdQuorumMember? Find(EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 
-    /// <summary>The entry of a member that keeps its ID through the change.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersDiffer</c>: it is not listed, or is a learner.</exception>
+    /// <summary>Returns the entry of a voter that keeps its ID through the change.</summary>
+    /// <exception cref="EtcdClusterException"><c>EtcdMembersDiffer</c>: the member is not listed, or is a learner.</exception>
     public EtcdQuorumMember Voter(EtcdMember before, EtcdMember after)
-        => (Find(before) ?? Find(after)) is { IsLearner: false } found ? found : throw Differs($"{before} is no voting member");
+        => (Find(before) ?? Find(after)) is { IsLearner: false } found ? found : throw Differs($"{before} is not a voting member");
 
-    /// <summary>The validated topology with one member changed.</summary>
+    /// <summary>Returns the validated topology with one member changed.</summary>
     public EtcdTopology With(EtcdMember before, EtcdMember after) => Validated(Current with
     {
         CaKeyHost = Current.HoldsCaKey(before) ? after.Name : Current.CaKeyHost,

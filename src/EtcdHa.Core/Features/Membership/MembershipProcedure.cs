@@ -8,33 +8,36 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>The phases that the changes of one member share.</summary>
+/// <summary>The base class of the procedures that add, remove or change one member. Provides the phases that they share.</summary>
 internal abstract class MembershipProcedure<TState>(ClusterContext context) : Procedure<TState>(context)
 {
     private readonly long _start = context.Clock.GetTimestamp();
 
-    /// <summary>What the install of the member does about data that it finds.</summary>
+    /// <summary>The settings that decide how the member's installation treats existing data.</summary>
     public EtcdPlanSettings Install { get; init; } = new();
 
-    /// <summary>The time that a member that joins has to get the cluster's data.</summary>
+    /// <summary>How long to wait for a joining member to catch up with the cluster.</summary>
     public TimeSpan CatchUpTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
     protected static string SizeOf(EtcdTopology topology) => $"{topology.Members.Count} members, quorum {(topology.Members.Count / 2) + 1}";
 
-    /// <summary>The actions on one member of a topology.</summary>
+    /// <summary>Returns the checks and actions for one member of a topology.</summary>
     protected ClusterMembership For(EtcdTopology topology, EtcdMember member)
         => new(Context.With(topology), topology.Members.First(m => m.Name == member.Name), Install);
 
     /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
     protected Phase RecordChange(string finishCommand)
-        => new("record-change", "Record the change on the hosts, so that other commands know about it")
+        => new("record-change", "Record the change on the hosts, so that other commands detect it")
         {
             Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
             Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
         };
 
-    /// <summary>A learner does not count for the quorum, so the cluster is not at risk until the member has caught up.</summary>
-    /// <param name="isListed">True if an earlier run has added the member.</param>
+    /// <summary>
+    /// Returns the phases that add a member as a learner, start it and promote it. A learner does not count for the quorum, so the cluster
+    /// is not at risk while the member catches up.
+    /// </summary>
+    /// <param name="isListed">Whether an earlier run has already added the member.</param>
     protected Phase[] Join(ClusterMembership joining, bool isListed) =>
     [
         new("add-learner", $"Add {joining.Member} as a learner")
@@ -63,7 +66,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     };
 
     /// <param name="desired">The topology after the change.</param>
-    /// <param name="warnings">What the operator has to do afterwards.</param>
+    /// <param name="warnings">Warnings about follow-up steps for the operator.</param>
     protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
     [
         new("update-topology", "Record the new list of members. No member restarts")
@@ -135,7 +138,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         }
         catch (EtcdClusterException e)
         {
-            // The change is complete, and the difference may be older than it.
+            // Do not fail: the membership change is complete, and the data may have differed before it.
             Context.Events.Incomplete(e);
         }
     }

@@ -8,7 +8,7 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <param name="Before">The topology with the member at its old address, and with the new address among its SANs.</param>
-/// <param name="IsAnnounced">True if an earlier run has changed the member's peer URL.</param>
+/// <param name="IsAnnounced">Whether an earlier run has already changed the member's peer URL.</param>
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 
 /// <summary>Moves a member to another address of the same host, with its data and one restart.</summary>
@@ -22,7 +22,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         ClusterMembership moved = state.Moved;
         EtcdMember old = state.Before.Members.First(m => m.Name == member.Name);
         (string oldUrl, string newUrl) = (member.ClientUrl(Context.Topology), moved.Member.ClientUrl(moved.Topology));
-        string servers = oldUrl == newUrl ? "" : $"; API servers that name {oldUrl} in --etcd-servers need {newUrl} there";
+        string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
         var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
 
         // The member answers at its old address until it restarts.
@@ -49,7 +49,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
             RestartMember(moved),
             .. Finish(
                 moved, moved.Topology, EtcdMembershipStatus.Moved,
-                servers.Length == 0 ? null : $"{member} serves clients at {newUrl} now{servers} (Update-EtcdExternalConfig)."),
+                servers.Length == 0 ? null : $"{member} now serves clients at {newUrl}{servers}. Run Update-EtcdExternalConfig."),
         ]);
     }
 

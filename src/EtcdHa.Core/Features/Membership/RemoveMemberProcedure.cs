@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="Id">The member's ID; null if an earlier run has removed it from etcd's list.</param>
+/// <param name="Id">The member's ID, or null if an earlier run has removed it from etcd's member list.</param>
 internal sealed record RemoveMemberState(ClusterMembership Leaving, string? Id, EtcdTopology Desired);
 
 /// <summary>Removes a member from a running cluster and from its host, where the kubelet would otherwise restart it forever.</summary>
@@ -19,8 +19,8 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
                 + $"backup. The removed host still has a copy under {state.Desired.CertificatesDirectory}*: delete that copy. To put the "
                 + "key on another member, set caKeyHost and run Install-EtcdCluster.";
         return new(
-            $"Remove {member} from {Context.Topology} for good: {SizeOf(state.Desired)}; API servers must "
-                + $"no longer name {member.ClientUrl(Context.Topology)} in --etcd-servers"
+            $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "
+            + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"
                 + (HasCaKey ? "; no member has the CA key afterwards" : ""),
         [
             RecordChange($"Remove-EtcdMember -Member {member}") with { Preconditions = [leaving.RequireSafeRemovalAsync] },

@@ -5,7 +5,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>Removes a member that the topology does not have. Its host is unknown, and is not changed.</summary>
+/// <summary>Removes a member that is not in the topology. Its host is unknown and is not changed.</summary>
 /// <param name="id">The member's ID, in hex.</param>
 internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, string id) : MembershipProcedure<EtcdQuorum>(context)
 {
@@ -16,10 +16,10 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         EtcdQuorumMember other = state.Members.First(m => m.Id == id);
         int voters = state.Voters - (other.IsLearner ? 0 : 1);
         return new(
-            $"Remove {other.Name} ({string.Join(", ", other.PeerUrls)}) from {Topology} for good: {voters} voters, quorum "
+            $"Remove {other.Name} ({string.Join(", ", other.PeerUrls)}) from {Topology} permanently: {voters} voters, quorum "
                 + $"{(voters / 2) + 1}",
         [
-            new("remove-member", "Remove the member. Its host is left as it is")
+            new("remove-member", "Remove the member. Its host is not changed")
             {
                 Preconditions = [token => QuorumGuard.RequirePossibleAsync(Removal, token)],
                 Pending = Change.OnCluster($"remove member {id}"),
@@ -35,7 +35,8 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
             ?? throw new EtcdClusterException(EtcdError.EtcdMemberIdUnknown, id) { Subject = list.Cluster };
 
-        // After a move, an old topology no longer has the member's address. Of two entries that match one member, the first is its own.
+        // After a move, an old topology no longer has the member's address. If two entries match one topology member, the first entry is
+        // that member.
         return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
             && (ClusterView.Works(other) || list.Find(own) == other)
             ? throw new EtcdClusterException(EtcdError.EtcdMemberIdInTopology, id, own) { Subject = own }
@@ -49,7 +50,8 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         if (other.Name != id)
         {
             Context.Events.Warning(
-                $"{other.Name} was removed, and its host was not touched. Take its manifest out there: the kubelet restarts it for ever.");
+                $"{other.Name} was removed, but its host was not changed. Delete the etcd manifest on that host, or the kubelet will "
+                + "keep restarting etcd.");
         }
 
         Report(new(other.Name), id, EtcdMembershipStatus.Left, view);

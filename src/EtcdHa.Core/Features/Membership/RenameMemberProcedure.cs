@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>Gives a member another name, with one restart. Its ID, address and data stay.</summary>
+/// <summary>Renames a member, with one restart. The member keeps its ID, address and data.</summary>
 internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember member, string newName)
     : MembershipProcedure<ClusterMembership>(context)
 {

@@ -6,18 +6,18 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="Leaving">The member as it is.</param>
-/// <param name="Joining">The member as it is to be, which may be on another host.</param>
-/// <param name="Listed">The member's entry in etcd's list; null if it has none.</param>
+/// <param name="Leaving">The current member.</param>
+/// <param name="Joining">The replacement member, which may be on another host.</param>
+/// <param name="Listed">The member's entry in etcd's member list, or null if it has none.</param>
 internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembership Joining, EtcdQuorumMember? Listed)
 {
-    /// <summary>True if the member is healthy, but its data differs from the majority's.</summary>
+    /// <summary>Whether the member is healthy but its data differs from the majority's.</summary>
     public bool HasOtherData { get; init; }
 
-    /// <summary>True if an earlier run has started the new member, so that only the end of the join is left.</summary>
+    /// <summary>Whether an earlier run has started the new member, so that only the last steps of the join remain.</summary>
     public bool IsStarted { get; init; }
 
-    /// <summary>True if an earlier run has added the learner. The host that it left half configured would not pass again.</summary>
+    /// <summary>Whether an earlier run has added the learner. The partly configured host would fail a second preflight.</summary>
     public bool HasPassedPreflight { get; init; }
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
@@ -28,10 +28,10 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
 /// <summary>Replaces a member: removes it from the cluster, and adds it again with data from the others.</summary>
 internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RepairMemberState>(context)
 {
-    /// <summary>The address of another host; null keeps the host.</summary>
+    /// <summary>The address of a replacement host, or null to keep the current host.</summary>
     public string? Address { get; init; }
 
-    /// <summary>Null keeps the SSH target, at the new address if there is one.</summary>
+    /// <summary>The SSH target of the host. Null keeps the member's SSH settings, with the new address if one is given.</summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
     public bool SkipSnapshot { get; init; }
@@ -75,7 +75,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             .. Finish(
                 joining, joining.Topology, EtcdMembershipStatus.Replaced,
                 newUrl == member.ClientUrl(leaving.Topology) ? null
-                    : $"{member} serves clients at {newUrl} now: tell the API servers (Update-EtcdExternalConfig).",
+                    : $"{member} now serves clients at {newUrl}. Run Update-EtcdExternalConfig to update the API servers.",
                 !state.IsElsewhere || !leaving.Topology.HoldsCaKey(member) ? null
                     : $"The old host of {member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
                         + "or in a renamed directory beside it. Delete the key before the host is reused."),
@@ -104,7 +104,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ClusterMembership joining = For(desired, repaired);
         bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
 
-        // A healthy member whose host records this repair was promoted by a run that did not reach its end.
+        // If the member is healthy and its host has a record of this repair, an interrupted run has already promoted it.
         bool isHealthy = old is { Service: EtcdMemberService.Serving };
         bool hasOtherData = isHealthy && await HasOtherDataAsync(cancellationToken);
         if (isHealthy && !hasOtherData && !(isRecorded && there == old))
@@ -136,7 +136,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         return $"Replace {member} ({why}): remove it from the cluster and add it again{where}. Its data directory is renamed, not deleted";
     }
 
-    // The member's own SSH target would lead to the old host.
+    // Returns the replacement member. With a new address, the SSH target changes too, because the old target leads to the old host.
     private EtcdMember Repaired()
     {
         string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;

@@ -4,7 +4,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>etcd listens on the member's address, so it must be one of the host's own.</summary>
+/// <summary>Checks that the member's address is assigned to the host, because etcd listens on that address.</summary>
 internal sealed class AddressCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => new("""
@@ -20,8 +20,8 @@ internal sealed class AddressCheck : IHostCheck
         yield return own.Length == 0 ? Unknown(EtcdHostCheckKind.Address, "its addresses")
             : own.Contains(IPAddress.Parse(desired)) ? Pass(EtcdHostCheckKind.Address, $"{desired} is one of the host's addresses")
             : Error(
-                EtcdHostCheckKind.Address, $"{desired} is none of the host's addresses ({others}), so etcd cannot listen on it",
-                "Give the member the address of the host's own interface, or its SSH target the right host; "
-                    + "an address that is translated on the way does not serve.");
+                EtcdHostCheckKind.Address, $"{desired} is not one of the host's addresses ({others}), so etcd cannot listen on it",
+                "Set the member's address to an address of the host's own interfaces, or correct the member's SSH target. "
+                    + "A NAT address does not work.");
     }
 }

@@ -4,7 +4,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Certificates that are there already: the page's, of the staging folder's CA, or something that would be replaced.</summary>
+/// <summary>
+/// Checks that existing certificates on the host match the kubeadm guide and the staging folder's CA, and reports those that would be
+/// replaced.
+/// </summary>
 internal sealed class CertificatesCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => MemberFilesChecker.Query(subject, subject.Expected, subject.Now);
@@ -21,13 +24,13 @@ internal sealed class CertificatesCheck : IHostCheck
         EtcdFileCheck[] rows = [.. files.Select(f => f.Row)];
         if (!rows.Any(r => r.Sha256 is not null) && rows.All(r => r.IsExpected))
         {
-            return [Pass(EtcdHostCheckKind.Certificates, "none there yet")];
+            return [Pass(EtcdHostCheckKind.Certificates, "no certificates are installed yet")];
         }
 
         if (rows.All(r => r.Passed))
         {
             DateTimeOffset first = rows.Min(r => r.NotAfter ?? DateTimeOffset.MaxValue);
-            string text = FormattableString.Invariant($"all there and right; the first one ends {first.UtcDateTime:yyyy-MM-dd}");
+            string text = FormattableString.Invariant($"all certificates are valid; the first expires on {first.UtcDateTime:yyyy-MM-dd}");
             return [Pass(EtcdHostCheckKind.Certificates, text, first)];
         }
 
@@ -42,11 +45,11 @@ internal sealed class CertificatesCheck : IHostCheck
         return finding.Kind switch
         {
             FileFindingKind.Ca => Error(
-                Kind, text, "Use the staging folder this host's cluster was built with; "
-                    + "or, if that cluster is to go, move its certificates aside on the host."),
-            FileFindingKind.Unexpected => Warn(Kind, text, "Remove it by hand, unless it belongs there."),
-            FileFindingKind.Absent => Warn(Kind, text, "Copy-EtcdMemberFiles brings it.") with { IsMended = true },
-            _ => Warn(Kind, text, "Copy-EtcdMemberFiles replaces it.") with { IsMended = true },
+                Kind, text, "Use the staging folder that this host's cluster was built with. "
+                    + "If you no longer need that cluster, move its certificates aside on the host."),
+            FileFindingKind.Unexpected => Warn(Kind, text, "Remove the file manually, unless it is needed."),
+            FileFindingKind.Absent => Warn(Kind, text, "Run Copy-EtcdMemberFiles to copy the file.") with { IsMended = true },
+            _ => Warn(Kind, text, "Run Copy-EtcdMemberFiles to replace the file.") with { IsMended = true },
         };
     }
 }

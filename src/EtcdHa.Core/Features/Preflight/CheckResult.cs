@@ -1,17 +1,17 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>What a check found, before it is said of which host.</summary>
+/// <summary>The result of a check, without the host and member that it applies to.</summary>
 internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding, string Remedy = "")
 {
-    /// <summary>What of it, where there are several.</summary>
+    /// <summary>The checked item, such as a path or port, if the check has several.</summary>
     public string Target { get; init; } = "";
 
     public object? Value { get; init; }
 
-    /// <summary>True when a step of the build puts it right.</summary>
+    /// <summary>Whether a step of the installation fixes the finding.</summary>
     public bool IsMended { get; init; }
 
-    /// <summary>The error a later step would end with.</summary>
+    /// <summary>The ID of the error that a later step would fail with.</summary>
     public string? ErrorId { get; init; }
 
     public static CheckResult Pass(EtcdHostCheckKind check, string finding, object? value = null)
@@ -26,7 +26,9 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     public static CheckResult Error(EtcdHostCheckKind check, string finding, string remedy)
         => new(check, EtcdCheckSeverity.Error, finding, remedy);
 
-    /// <summary>An error in its own words; the host's name in front of them is left to the row.</summary>
+    /// <summary>
+    /// Creates an error result from an exception. Removes the host name prefix from the message, because the result row shows the host.
+    /// </summary>
     public static CheckResult Of(EtcdHostCheckKind check, EtcdHaException error, string host)
     {
         string prefix = host + ": ";
@@ -34,7 +36,7 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
         return Error(check, finding, error.RecommendedAction) with { ErrorId = error.ErrorId };
     }
 
-    /// <summary>The host's answer holds nothing about it: a program of the host failed.</summary>
+    /// <summary>Creates a warning for a value that is missing from the host's output because a command on the host failed.</summary>
     public static CheckResult Unknown(EtcdHostCheckKind check, string what)
-        => Warn(check, $"the host does not tell {what}", "Look at it by hand.");
+        => Warn(check, $"the host did not report {what}", "Check this manually on the host.");
 }

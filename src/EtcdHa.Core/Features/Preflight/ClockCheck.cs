@@ -3,13 +3,16 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Every host's clock against the median of all, for certificates and peers; and the workstation's, where it is off.</summary>
+/// <summary>
+/// Compares each host's clock with the median of all hosts, because certificates and etcd peers depend on synchronized clocks. Also warns
+/// if a host's clock is far from the workstation's clock.
+/// </summary>
 internal static class ClockCheck
 {
     private static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TooMuch = TimeSpan.FromSeconds(30);
 
-    /// <summary>One or two results a host, in the hosts' order.</summary>
+    /// <summary>Returns one or two results per host, in the order of the samples.</summary>
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
     {
         TimeSpan[] offsets = [.. samples.OfType<ClockSample>().Select(s => s.Offset).Order()];
@@ -23,9 +26,10 @@ internal static class ClockCheck
         TimeSpan skew = sample.Offset - median;
         TimeSpan certain = skew.Duration() - sample.Uncertainty;
         string told = hosts == 1
-            ? "the only host that was looked at"
-            : $"{Words(skew)} the median of {hosts} hosts, to within {Seconds(sample.Uncertainty)}";
-        const string Remedy = "Let chrony or systemd-timesyncd keep the time on all hosts: timedatectl set-ntp true, then timedatectl.";
+            ? "not compared, because only one host was inspected"
+            : $"{Words(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
+        const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
+            + "run timedatectl set-ntp true, then check with timedatectl.";
         yield return certain > TooMuch ? Error(EtcdHostCheckKind.Clock, told, Remedy) with { Value = skew }
             : certain > Noticeable ? Warn(EtcdHostCheckKind.Clock, told, Remedy) with { Value = skew }
             : Pass(EtcdHostCheckKind.Clock, told, skew);
@@ -33,8 +37,8 @@ internal static class ClockCheck
         {
             yield return Warn(
                 EtcdHostCheckKind.Clock,
-                $"{Words(sample.Offset)} the workstation's clock, from which the certificates' validity is counted",
-                "Set the clock that is wrong: a certificate issued in the host's future is not valid there yet.") with
+                $"{Words(sample.Offset)} the workstation's clock, which sets the validity period of new certificates",
+                "Correct the clock that is wrong. A host rejects a certificate whose start time is ahead of its own clock.") with
             { Target = "workstation", Value = sample.Offset };
         }
     }

@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>How far a host's clock is ahead of the workstation's, measured over one question and its answer as NTP does.</summary>
-/// <param name="Offset">Ahead of the workstation's clock when positive.</param>
-/// <param name="Uncertainty">The most the offset can be wrong by: half of the time that went into the way there and back.</param>
+/// <summary>The offset of a host's clock from the workstation's clock, measured over one round trip, as NTP does.</summary>
+/// <param name="Offset">The offset; positive if the host is ahead of the workstation.</param>
+/// <param name="Uncertainty">The maximum error of the offset: half of the network round-trip time.</param>
 internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
 {
-    /// <summary>Prints the host's time; it is asked first and last.</summary>
+    /// <summary>Returns a script that prints the host's time. It runs at the start and at the end of the query.</summary>
     public static string Script(string when) => $"printf 'clock|%s\\n' \"$(date +%s.%N)\" # {when}";
 
-    /// <param name="times">What the host printed, <c>1764150000.123456789</c>; busybox prints no fraction.</param>
-    /// <returns>The sample; null when the host told no time.</returns>
+    /// <param name="times">The times that the host printed, such as <c>1764150000.123456789</c>. BusyBox prints no fraction.</param>
+    /// <returns>The sample; null if the host reported no time.</returns>
     public static ClockSample? Of(DateTimeOffset asked, DateTimeOffset answered, IReadOnlyList<string> times)
     {
         if (times.Count == 0 || Read(times[0]) is not { } first || Read(times[^1]) is not { } last)

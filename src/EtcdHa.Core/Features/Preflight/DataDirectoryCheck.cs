@@ -6,7 +6,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>An existing data directory, and whose: etcd goes on with any member it finds there.</summary>
+/// <summary>Checks who owns an existing data directory, because etcd starts with whatever member data it finds there.</summary>
 internal sealed class DataDirectoryCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)
@@ -17,7 +17,7 @@ internal sealed class DataDirectoryCheck : IHostCheck
         string directory = subject.Topology.DataDirectory;
         if (answer.Value("data") is null)
         {
-            return [Unknown(EtcdHostCheckKind.DataDirectory, $"what is in {directory}") with { Target = directory }];
+            return [Unknown(EtcdHostCheckKind.DataDirectory, $"the contents of {directory}") with { Target = directory }];
         }
 
         DataDirectoryState found = answer.Of(DataDirectoryState.Query(subject.Topology, subject.Member));
@@ -37,24 +37,24 @@ internal sealed class DataDirectoryCheck : IHostCheck
 
         string text = evaluation.Text;
         string move = isBuilt
-            ? "Name the staging folder the cluster on the host was built with (-StagingPath). "
-                + "If it is to go, Uninstall-EtcdMember takes it off and moves its data aside."
-            : "If that data counts, find out where it belongs first. "
-                + "Else move the directory aside, as Install-EtcdCluster -StaleData MoveAside does; never start etcd on it.";
+            ? "Pass the staging folder that this host's cluster was built with (-StagingPath). "
+                + "If you no longer need that cluster, run Uninstall-EtcdMember to uninstall the member and move its data aside."
+            : "If the data is important, first find out which cluster it belongs to. "
+                + "Otherwise, move the directory aside with Install-EtcdCluster -StaleData MoveAside. Do not start etcd on this data.";
         return evaluation.Owner switch
         {
-            EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "holds no member" : "is not there yet")}"),
+            EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "has no member data" : "does not exist yet")}"),
             EtcdDataOwner.ThisMember when isBuilt => Pass(Kind, text),
             EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || evaluation.IsListed || EtcdIds.AreUnique(subject.Topology)
-                => Inform(Kind, text + ". No manifest is there; etcd goes on with it"),
-            _ when how == EtcdStaleData.MoveAside && !isBuilt => Inform(Kind, text + ". It is moved aside, as asked for"),
+                => Inform(Kind, text + ". The host has no manifest yet; etcd will reuse this data"),
+            _ when how == EtcdStaleData.MoveAside && !isBuilt => Inform(Kind, text + ". The data will be moved aside, as requested"),
             EtcdDataOwner.Unknown when isBuilt && how == EtcdStaleData.MoveAside => Warn(Kind, text, "Repair-EtcdMember moves it aside."),
             EtcdDataOwner.Unknown when isBuilt && found.WrittenAt is null => Warn(
-                Kind, $"{found.Path} holds no write-ahead log: etcd is in its very first start, or fails in it",
-                "Test-EtcdClusterHealth -Wait shows whether it starts, and the etcd container's log why it does not."),
-            EtcdDataOwner.ThisMember => Warn(Kind, text + ". No manifest is there, and etcd would go on with it", move),
+                Kind, $"{found.Path} has no write-ahead log: etcd is starting for the first time, or its first start is failing",
+                "Run Test-EtcdClusterHealth -Wait to see whether etcd starts. If it does not, check the etcd container's log."),
+            EtcdDataOwner.ThisMember => Warn(Kind, text + ". The host has no manifest, and etcd would reuse this data", move),
             EtcdDataOwner.ThisCluster => Warn(
-                Kind, text, "Right for a member that was added or moved since the cluster was founded. " + move),
+                Kind, text, "This is expected for a member that was added or moved after the cluster was bootstrapped. " + move),
             _ => Error(Kind, text, move),
         };
     }

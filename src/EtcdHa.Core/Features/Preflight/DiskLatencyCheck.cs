@@ -5,23 +5,24 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// How long a write of an entry of etcd's log takes until it is on the disk of the data directory: the 99th percentile of at most 100
-/// writes of 2300 bytes with fdatasync, the sizes of the fio test etcd's documentation advises. etcd: "the 99th percentile of fdatasync
-/// durations should be less than 10ms". An error where one write in ten takes longer than a heartbeat: a single one may be chance.
+/// Measures the write latency of the data directory's disk: the 99th percentile of up to 100 writes of 2300 bytes with fdatasync. The sizes
+/// come from the fio test in the etcd documentation, which says "the 99th percentile of fdatasync durations should be less than 10ms". The
+/// result is an error only if one write in ten takes longer than a heartbeat, because a single slow write may be an outlier.
 /// </summary>
 internal static class DiskLatencyCheck
 {
-    /// <summary>Time the writes may take; a script that takes longer hangs on its disk.</summary>
+    /// <summary>The timeout of the script. A script that takes longer is blocked on the disk.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// The script, for about 1.5 seconds. The file has its blocks before the first write is timed, as etcd's log has, and dd counts the
-    /// time itself, so that the start of a program is not part of it. busybox has fsync in the place of fdatasync.
+    /// Returns the script, which runs for about 1.5 seconds. It preallocates the file, as etcd does for its write-ahead log, and uses dd's
+    /// own timing to exclude process startup. With BusyBox, it uses fsync instead of fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">True: they are tried ten at a time first. Where each ten take under 10 ms, so does each one.</param>
+    /// <param name="isVerdictEnough">Whether to time batches of ten writes first. If every batch takes under 10 ms, so does every
+    /// write.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
@@ -53,13 +54,13 @@ internal static class DiskLatencyCheck
         double[] times = [.. answer.Values("latency").Select(Milliseconds).OfType<double>().Order()];
         if (times.Length == 0)
         {
-            return answer.Value("latency-low") is not null ? Pass(Kind, "each of 100 small writes is on the disk within 10 ms")
-                : Unknown(Kind, "how long its disk takes to sync a write");
+            return answer.Value("latency-low") is not null ? Pass(Kind, "all 100 small writes were synced to disk within 10 ms")
+                : Unknown(Kind, "its disk sync latency");
         }
 
         double percentile = Within(0.99), ninety = Within(0.9);
         string told = FormattableString.Invariant(
-            $"99 % of {times.Length} small writes are on the disk within {percentile:0.0} ms, 90 % within {ninety:0.0} ms");
+            $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, 90 % within {ninety:0.0} ms");
         CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, told, Remedy(percentile))
             : percentile > Slow.TotalMilliseconds ? Warn(Kind, told, Remedy(percentile))
             : Pass(Kind, told);
@@ -68,11 +69,11 @@ internal static class DiskLatencyCheck
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];
     }
 
-    // An election must outlast several heartbeats, and a heartbeat the sync of a write; etcd's tuning guide: ten to one.
+    // The heartbeat interval must exceed the disk sync time. etcd's tuning guide sets the election timeout to ten heartbeats.
     private static string Remedy(double milliseconds)
     {
         int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);
-        return "Give the data directory a disk of its own, an SSD. Where it must stay: New-EtcdTopology -ExtraArg "
+        return "Put the data directory on a dedicated SSD. If that is not possible, use New-EtcdTopology -ExtraArg "
             + string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval={heartbeat}, election-timeout={10 * heartbeat}.");
     }
 

@@ -7,7 +7,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Free bytes and inodes where files are placed, where etcd writes, and where the kubelet works.</summary>
+/// <summary>Checks the free space and inodes for the installed files, etcd's data directory and the kubelet's directory.</summary>
 internal sealed class DiskSpaceCheck : IHostCheck
 {
     private const string KubeletDirectory = "/var/lib/kubelet";
@@ -15,7 +15,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private const long FewInodes = 1000;
     private const long NoInodes = 50;
 
-    // What the member holds already is not missing to it.
+    // Also measure the member's existing data, which counts toward the space that the member needs.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
         for path in {{PosixShell.Join(Paths(subject))}}; do
             printf 'space|%s|%s\n' "$(stat -f -c '%a|%S|%d|%c' -- "$(nearest "$path")")" "$path"
@@ -34,7 +34,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
             long own = path == subject.Topology.DataDirectory ? held : 0;
             yield return (numbers is [{ } blocks, { } size, { } inodes, { } allInodes]
                 ? OfPath(subject, path, blocks * size, own, allInodes == 0 ? null : inodes)
-                : Unknown(EtcdHostCheckKind.DiskSpace, "how much is free for " + path)) with
+                : Unknown(EtcdHostCheckKind.DiskSpace, "the free space for " + path)) with
             { Target = path };
         }
     }
@@ -47,23 +47,22 @@ internal sealed class DiskSpaceCheck : IHostCheck
             : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
             : (4 * MiB, 16 * MiB);
         string told = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
-        string room = $"Make room in the file system of {path}";
+        string room = $"Free up space on the file system of {path}";
         CheckResult result = free + held < needed || inodes < NoInodes
-            ? Error(Kind, $"{told}; {Size(needed)} and {NoInodes} inodes are the least", $"{room}.")
+            ? Error(Kind, $"{told}; at least {Size(needed)} and {NoInodes} inodes are required", $"{room}.")
             : inodes < FewInodes
-                ? Warn(Kind, $"{told}: few inodes", $"Remove files from the file system of {path}, or make it anew with more inodes.")
+                ? Warn(Kind, $"{told}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
             : free + held >= desired ? Pass(Kind, told)
             : isData ? Warn(
-                Kind, $"{told}; {Size(desired)} are advised, three times etcd's quota: database, snapshots, defragmentation",
+                Kind, $"{told}; {Size(desired)} is recommended (three times etcd's quota, for the database, snapshots and defragmentation)",
                 $"{room}, or lower {EtcdQuota.Flag}.")
-            : Warn(Kind, $"{told}; {Size(desired)} are advised", $"{room}.");
+            : Warn(Kind, $"{told}; {Size(desired)} is recommended", $"{room}.");
         return result with { Value = free };
     }
 
     private static string[] Paths(PreflightSubject subject)
         => [UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), subject.Topology.DataDirectory, KubeletDirectory];
 
-    // 0 is etcd's word for its default.
     private static string Size(long bytes) => bytes >= 1024 * MiB
         ? string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * MiB):0.#} GiB")
         : string.Create(CultureInfo.InvariantCulture, $"{bytes / (double)MiB:0.#} MiB");

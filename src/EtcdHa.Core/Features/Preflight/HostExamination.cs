@@ -5,13 +5,13 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>One host on its way through the preflight: the questions it is asked, and what came back.</summary>
+/// <summary>Runs the preflight queries on one host and collects the results.</summary>
 internal sealed class HostExamination(PreflightHost host, PreflightSubject subject, string marker, TimeProvider clock)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
-    // Ctrl+C returns the prompt within 2 s, and the shell has its own way to end a script that does not answer.
+    // Ctrl+C must return to the prompt within 2 s. The remote shell has its own mechanism for stopping an unresponsive script.
     private static readonly TimeSpan HurriedStopTimeout = TimeSpan.FromSeconds(0.3);
 
     private static readonly IHostCheck[] Checks =
@@ -21,7 +21,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         new DataDirectoryCheck(), new CertificatesCheck(), new ManifestCheck(),
     ];
 
-    // What was found on the way, beside what is evaluated at the end; two questions may be open at a time.
+    // Results collected before the final evaluation. The queue is concurrent because two queries can run at the same time.
     private readonly ConcurrentQueue<CheckResult> _results = [];
     private RemoteAnswer _probe = new(host.HostName, "");
     private RemoteAnswer _stopped = new(host.HostName, "");
@@ -31,7 +31,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
     public HostAnswer? Look { get; private set; }
     public ClockSample? Clock { get; private set; }
 
-    /// <summary>The one look. A host that cannot be looked at is a result, not an exception.</summary>
+    /// <summary>Inspects the host in one round trip. A failure is recorded as a check result instead of being thrown.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         if (host.Session is not { } session)
@@ -62,7 +62,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         }
     }
 
-    /// <summary>Tries connections, looks for the image and times writes, beside each other.</summary>
+    /// <summary>Tests the connections and checks the images, and measures disk latency in parallel.</summary>
     public async Task ProbeAsync(IEnumerable<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
     {
         if (Look is null)
@@ -71,20 +71,22 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         }
 
         Task<RemoteAnswer> probe = RunAsync(
-            EtcdHostCheckKind.Reachability, "try connections", [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Look)],
+            EtcdHostCheckKind.Reachability, "test connections", [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Look)],
             ProbeTimeout, cancellationToken);
         if (!subject.Options.SkipDiskLatency)
         {
             string[] writes = [DiskLatencyCheck.Script(subject.Topology, subject.Options.IsVerdictEnough)];
             _results.Enqueue(DiskLatencyCheck.Evaluate(
-                await RunAsync(EtcdHostCheckKind.DiskLatency, "time writes", writes, DiskLatencyCheck.Timeout, cancellationToken)));
+                await RunAsync(EtcdHostCheckKind.DiskLatency, "time disk writes", writes, DiskLatencyCheck.Timeout, cancellationToken)));
         }
 
         _probe = await probe;
     }
 
-    /// <summary>Ends the temporary listener, whatever happened before; without a connection it ends by itself.</summary>
-    /// <param name="isHurried">True after Ctrl+C: a host that hangs is not waited for.</param>
+    /// <summary>
+    /// Stops the temporary listener, even after earlier failures. If the connection is lost, the listener exits after its timeout.
+    /// </summary>
+    /// <param name="isHurried">Whether Ctrl+C was pressed. If so, the method does not wait for an unresponsive host.</param>
     public async Task StopListenerAsync(bool isHurried)
     {
         if (host.Session is not null && (Look is null || Look.Value("listener-started") is not null))
@@ -93,23 +95,23 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
             try
             {
                 _stopped = await RunAsync(
-                    null, "end the temporary listener", [TemporaryListener.StopScript(marker)], StopTimeout, limit.Token);
+                    null, "stop the temporary listener", [TemporaryListener.StopScript(marker)], StopTimeout, limit.Token);
             }
             catch (OperationCanceledException)
             {
-                // It ends by itself.
+                // The listener exits after its own timeout.
             }
         }
     }
 
-    /// <summary>Whether somebody listens on one of the member's ports; null when the host could not be looked at.</summary>
+    /// <summary>Returns whether a process listens on the given port of the member; null if the host could not be inspected.</summary>
     public bool? IsListening(int port) => Look is null ? null
         : ListeningSocket.Read(Look).Any(s => s.Holds(IPAddress.Parse(subject.Member.Address), port))
             || (_stopped.Values("listener-was").Contains("listening") && Look.Values("listener").Contains($"{port}"));
 
     public CheckResult? Image() => Look is null ? null : ImageCheck.Evaluate(subject, Look, _probe);
 
-    /// <summary>Judges what the host told by itself, and its connections.</summary>
+    /// <summary>Evaluates the checks that concern only this host, and its connections to the other hosts.</summary>
     public IEnumerable<CheckResult> Evaluate(IEnumerable<ReachableEndpoint> endpoints)
     {
         if (Look is null)
@@ -120,9 +122,9 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         string user = Look.State.User;
         return
         [
-            CheckResult.Pass(EtcdHostCheckKind.Ssh, $"{user} logs in"),
+            CheckResult.Pass(EtcdHostCheckKind.Ssh, $"logged in as {user}"),
             CheckResult.Pass(
-                EtcdHostCheckKind.Sudo, user == "root" ? "logs in as root" : $"{user} runs commands as root without a question"),
+                EtcdHostCheckKind.Sudo, user == "root" ? "logged in as root" : $"{user} can run commands as root without a prompt"),
             .. _results,
             .. Checks.SelectMany(Evaluated),
             .. ReachabilityCheck.Evaluate(_probe, subject.Member, endpoints),
@@ -142,7 +144,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
         }
     }
 
-    // What fails here is a result of its own check; the other checks are not lost with it.
+    // Records a failure as the result of one check, so that the results of the other checks are not lost.
     private async Task<RemoteAnswer> RunAsync(
         EtcdHostCheckKind? kind, string what, IEnumerable<string> scripts, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -4,19 +4,21 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Looks at the hosts of a cluster before anything is touched: all hosts, all checks, and the connections between them. A host costs three
-/// round trips: one look, which also starts a listener on ports nobody listens on; connections, image and disk; the listener's end.
+/// Runs all preflight checks on all hosts of a cluster, including the connections between them, before any change is made. Each host takes
+/// three round trips. The first inspects the host and starts a listener on unused ports, the second tests connections, images and the disk,
+/// and the third stops the listener.
 /// </summary>
 internal static class HostPreflight
 {
     /// <param name="topology">The topology, with the staging folder's token.</param>
-    /// <param name="hosts">The hosts that are wanted, each member once; connections are tried between these.</param>
-    /// <param name="cancellationToken">Stops it; listeners and probe files go in any case.</param>
+    /// <param name="hosts">The hosts to check, one per member. Connections are tested between these hosts.</param>
+    /// <param name="cancellationToken">Cancels the checks. Listeners and temporary files are removed even after cancellation.</param>
     /// <returns>
-    /// The rows: the hosts in their order, of each what matters most first. A host that cannot be reached or looked at has a row that says
-    /// why, and the others have all of theirs. The build can go on when none is an <see cref="EtcdCheckSeverity.Error"/>.
+    /// The results in host order, most severe first for each host. A host that cannot be reached or inspected gets a result with the
+    /// reason, and the other hosts are still checked. The installation can proceed if no result is an
+    /// <see cref="EtcdCheckSeverity.Error"/>.
     /// </returns>
-    /// <exception cref="EtcdTopologyException">The Kubernetes version is not known, nor then the image.</exception>
+    /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the etcd image cannot be determined.</exception>
     public static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
         EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, PreflightOptions options, TimeProvider clock, Action<string> progress,
         CancellationToken cancellationToken)
@@ -26,9 +28,9 @@ internal static class HostPreflight
             h, new(topology, h.Member, h.HostName, h.Expected, options, clock.GetUtcNow()), NewMarker(), clock))];
         try
         {
-            progress("looking at the hosts");
+            progress("inspecting the hosts");
             await Task.WhenAll(examinations.Select(e => e.ObserveAsync(cancellationToken)));
-            progress("trying connections, timing writes");
+            progress("testing connections and disk latency");
             await Task.WhenAll(examinations.Select(e => e.ProbeAsync(
                 Ports(e, examinations).Select(other => (other.Host.Subject.Member, other.Port)), cancellationToken)));
         }
@@ -42,7 +44,7 @@ internal static class HostPreflight
 
     private static string NewMarker() => "etcdha-preflight-" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
-    // The ports of all others that one host must reach.
+    // Returns the ports on all other hosts that the given host must be able to reach.
     private static IEnumerable<(HostExamination Host, int Port)> Ports(HostExamination of, IEnumerable<HostExamination> all)
         => all.Where(e => e != of).SelectMany(e => TemporaryListener.Ports(e.Subject), (e, port) => (e, port));
 

@@ -2,12 +2,14 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>One check of one host: what it asks in the one look at it, and what it makes of the answer.</summary>
+/// <summary>A preflight check of one host. It adds a query to the host's inspection and evaluates the result.</summary>
 internal interface IHostCheck
 {
-    /// <summary>What fails in the script leaves lines out.</summary>
+    /// <summary>
+    /// Returns the query for this check. If a command in its script fails, that command's lines are missing from the output.
+    /// </summary>
     HostQuery Query(PreflightSubject subject);
 
-    /// <summary>Judges the answer; no input or output.</summary>
+    /// <summary>Evaluates the host's output. Performs no I/O.</summary>
     IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer);
 }

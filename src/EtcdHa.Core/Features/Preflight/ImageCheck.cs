@@ -8,17 +8,17 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Whether a host's runtime has etcd's image, the same on all hosts, and the sandbox image every pod begins with; else whether the registry
-/// answers. Pulls nothing.
+/// Checks that a host's container runtime has the etcd image and the pod sandbox image, and that the etcd image is the same on all hosts.
+/// If an image is missing, checks that the registry is reachable. Does not pull images.
 /// </summary>
 internal static class ImageCheck
 {
     private const EtcdHostCheckKind Kind = EtcdHostCheckKind.Image;
 
-    // In front of the lines about the sandbox image.
+    // The prefix of the output lines for the sandbox image.
     private const string Sandbox = "sandbox-";
 
-    /// <summary>The script for a host that was looked at; empty where no program can be asked.</summary>
+    /// <summary>Returns the script for an inspected host; empty if the host has no usable container tool.</summary>
     public static string Script(PreflightSubject subject, HostAnswer look)
     {
         if (ToolOf(subject, look) is not { Tool: { } tool } found)
@@ -38,17 +38,19 @@ internal static class ImageCheck
         string image = EtcdImage.For(subject.Topology);
         CheckResult result = failure is { Id: EtcdError.ImageToolMissing }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
-            : tool is null ? Inform(Kind, "not looked for, as it is not clear which container runtime is to have it")
-            : Evaluate(Kind, tool, image, answer, "", "bring the image to the host, such as with ctr -n k8s.io images import");
+            : tool is null ? Inform(Kind, "not checked, because the container runtime could not be determined")
+            : Evaluate(Kind, tool, image, answer, "", "import the image on the host, for example with ctr -n k8s.io images import");
         return result with { Target = image };
     }
 
-    /// <summary>The sandbox image; nothing where it is not known, or no program can be asked.</summary>
+    /// <summary>
+    /// Evaluates the sandbox image. Returns no result if the image name is unknown or the host has no usable container tool.
+    /// </summary>
     public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
         => ToolOf(subject, look) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
             ? [Evaluate(
                 EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox,
-                $"have the runtime take the image from a registry the host reaches ({runtime.SandboxSetting}) and restart it") with
+                $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime") with
                 { Target = image }]
             : [];
 
@@ -67,23 +69,23 @@ internal static class ImageCheck
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null or not "")
         {
-            return found is null ? Unknown(kind, "whether it has the image") : Pass(kind, $"{image} is there", ImageTool.DigestIn(found));
+            return found is null ? Unknown(kind, "whether it has the image") : Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
         }
 
         (string host, string port) = Registry(image);
-        string absent = $"{image} is not there yet";
+        string absent = $"{image} has not been pulled yet";
         string detour = tool.IgnoresRuntimeSettings ? "a mirror in containerd's config_path" : "a mirror or a proxy";
         return answer.Value(prefix + "registry")?.Split('|', 2) switch
         {
             ["0", _] => Inform(
-                kind, $"{absent}: the kubelet pulls it before etcd starts; {host}:{port} takes connections",
-                "Install-EtcdImage pulls it beforehand."),
+                kind, $"{absent}: the kubelet will pull it before etcd starts; {host}:{port} is reachable",
+                "Run Install-EtcdImage to pull the image in advance."),
             [not "no-tool" and var code, var said] => Warn(
-                kind, $"{absent}, and the host has no way of its own to {host}:{port} ({ReachabilityCheck.Why(code, said)})",
-                $"Install-EtcdImage shows whether the container runtime gets it all the same, by {detour}. Else {wayOut}."),
+                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.Why(code, said)})",
+                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {wayOut}."),
             _ => Warn(
                 kind, $"{absent}: the kubelet has to pull it before etcd starts",
-                "Install-EtcdImage pulls it beforehand, and shows whether the host reaches the registry."),
+                "Run Install-EtcdImage to pull the image in advance and test the connection to the registry."),
         };
     }
 
@@ -96,7 +98,7 @@ internal static class ImageCheck
             : (registry[..colon].Trim('[', ']'), registry[(colon + 1)..]);
     }
 
-    /// <summary>Turns the images that are not the one most hosts have into warnings.</summary>
+    /// <summary>Changes a result to a warning if the host's image digest differs from the digest on most hosts.</summary>
     public static IReadOnlyList<CheckResult?> Compared(IReadOnlyList<CheckResult?> results)
     {
         string? common = results.Select(r => r?.Value as string).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
@@ -104,8 +106,8 @@ internal static class ImageCheck
             ? r with
             {
                 Severity = EtcdCheckSeverity.Warning,
-                Finding = $"{r.Finding}, but it is {id}; other hosts have {common}",
-                Remedy = "Remove the image on this host and run Install-EtcdImage: the tag was pushed anew, or the registries differ.",
+                Finding = $"{r.Finding}, but its digest is {id}; other hosts have {common}",
+                Remedy = "Remove the image on this host and run Install-EtcdImage. The tag was overwritten, or the registries differ.",
             }
             : r)];
     }

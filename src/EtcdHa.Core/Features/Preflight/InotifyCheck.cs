@@ -5,14 +5,16 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The kubelet ends where inotify has nothing left for root: "Failed to start cAdvisor: inotify_init: too many open files", or
-/// "inotify_add_watch …: no space left on device".</summary>
+/// <summary>
+/// Checks the inotify limits. If root reaches a limit, the kubelet exits with "Failed to start cAdvisor: inotify_init: too many open files"
+/// or "inotify_add_watch …: no space left on device".
+/// </summary>
 internal sealed class InotifyCheck : IHostCheck
 {
-    // One each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
+    // The kubelet uses one instance each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
     private const int KubeletInstances = 5;
 
-    // A shell's read takes a byte at a time, and these files give the first one only.
+    // Use cat: the shell's read builtin reads one byte at a time, and these /proc files return data only for the first read.
     public HostQuery Query(PreflightSubject subject) => new("""
         set -- $(cat /proc/sys/fs/inotify/max_user_instances /proc/sys/fs/inotify/max_user_watches)
         used=$(find /proc/[0-9]*/fd -user 0 -lname 'anon_inode:*inotify*' 2>/dev/null | wc -l)
@@ -22,20 +24,20 @@ internal sealed class InotifyCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Inotify;
-        const string Remedy = "sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288, "
-            + "and the same two settings in a file of /etc/sysctl.d.";
+        const string Remedy = "Run sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288, "
+            + "and add both settings to a file in /etc/sysctl.d.";
         long[] told = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
             .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];
         if (told is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])
         {
-            yield return Unknown(Kind, "its limits of inotify");
+            yield return Unknown(Kind, "its inotify limits");
             yield break;
         }
 
-        // The kubelet watches every cgroup, and systemd does, too. What a running one has is among those in use.
+        // Both the kubelet and systemd watch every cgroup. A running kubelet already has its instances and watches.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
-                Kind, $"fs.inotify.max_user_instances is {instances}, and root has {used}; the kubelet needs {KubeletInstances} more",
+                Kind, $"fs.inotify.max_user_instances is {instances}, and root uses {used}; the kubelet needs {KubeletInstances} more",
                 Remedy)
             : !isRunning && watches < 2 * cgroups ? Warn(
                 Kind, $"fs.inotify.max_user_watches is {watches}, and the kubelet and systemd watch {cgroups} cgroups each", Remedy)

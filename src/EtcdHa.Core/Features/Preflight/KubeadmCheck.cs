@@ -4,7 +4,9 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>kubeadm on the host: only <c>-Generator Kubeadm</c> needs it, and then of the topology's minor version.</summary>
+/// <summary>
+/// Checks kubeadm on the host. Only <c>-Generator Kubeadm</c> needs kubeadm, and its minor version should match the topology.
+/// </summary>
 internal sealed class KubeadmCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => new("""
@@ -14,15 +16,15 @@ internal sealed class KubeadmCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Kubeadm;
-        const string Remedy = "Leave -Generator Kubeadm out, or install kubeadm of the topology's version: "
-            + "another one may write another manifest or refuse the configuration.";
+        const string Remedy = "Omit -Generator Kubeadm, or install the kubeadm version that matches the topology. "
+            + "A different version may generate a different manifest or reject the configuration.";
         bool isNeeded = subject.Options.Generator == EtcdManifestGenerator.Kubeadm;
         string? version = answer.Value("kubeadm");
         string desired = subject.Topology.KubernetesVersion;
-        string other = $"{(version is "" ? "of an unknown version" : version)}, the topology's is {desired}";
+        string other = $"{(version is "" ? "unknown version" : version)}, but the topology specifies {desired}";
         yield return version is null && isNeeded
             ? CheckResult.Of(Kind, new EtcdHostException(EtcdError.KubeadmMissing, subject.HostName), subject.HostName)
-            : version is null ? Inform(Kind, "not on the host; the manifest is written without it")
+            : version is null ? Inform(Kind, "not installed; EtcdHa generates the manifest without kubeadm")
             : KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(desired) ? Pass(Kind, version, version)
             : (isNeeded ? Warn(Kind, other, Remedy) : Inform(Kind, other)) with { Value = version };
     }

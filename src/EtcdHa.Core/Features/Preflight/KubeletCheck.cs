@@ -6,7 +6,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The kubelet: there, running, and of the topology's Kubernetes version.</summary>
+/// <summary>Checks that the kubelet is installed, is running, and matches the topology's Kubernetes version.</summary>
 internal sealed class KubeletCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)
@@ -28,19 +28,19 @@ internal sealed class KubeletCheck : IHostCheck
             ];
     }
 
-    // Before it is configured the kubelet of a package ends again and again, as it has no configuration.
+    // A kubelet installed from a package crash-loops until it is configured, so that is an error only after configuration.
     private static CheckResult OfUnit(UnitState unit, bool isConfigured)
     {
         string state = $"{unit.ActiveState}, {unit.SubState}";
-        return unit.IsRunning ? Pass(EtcdHostCheckKind.Kubelet, "runs")
+        return unit.IsRunning ? Pass(EtcdHostCheckKind.Kubelet, "running")
             : isConfigured ? Error(
-                EtcdHostCheckKind.Kubelet, $"does not run ({state}), though it is configured to run etcd",
-                "See journalctl -u kubelet on the host; Install-EtcdKubeletService starts it again and shows why it does not stay up.")
+                EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
+                "Check journalctl -u kubelet on the host. Install-EtcdKubeletService restarts the kubelet and shows why it exits.")
                 with
             { IsMended = true }
             : Inform(
-                EtcdHostCheckKind.Kubelet, $"does not run yet ({state}): it is not configured",
-                "Install-EtcdKubeletService configures and starts it.");
+                EtcdHostCheckKind.Kubelet, $"not running ({state}), because it is not configured yet",
+                "Run Install-EtcdKubeletService to configure and start the kubelet.");
     }
 
     private static CheckResult OfVersion(string version, string desired)
@@ -49,9 +49,9 @@ internal sealed class KubeletCheck : IHostCheck
         return release is null ? Unknown(EtcdHostCheckKind.KubeletVersion, "the kubelet's version")
             : release == KubeletRelease.Read(desired) ? Pass(EtcdHostCheckKind.KubeletVersion, version, version)
             : Warn(
-                EtcdHostCheckKind.KubeletVersion, $"{version}, the topology's is {desired}",
-                $"Install the kubelet of {desired} on the host, or give the topology the hosts' version: "
-                    + $"the manifest is written for {desired}.")
+                EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
+                $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the hosts' version. "
+                    + $"The manifest is generated for {desired}.")
                 with
             { Value = version };
     }

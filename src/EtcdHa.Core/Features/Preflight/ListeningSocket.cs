@@ -5,18 +5,20 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>A TCP socket somebody listens on.</summary>
-/// <param name="Address">The address; null: every one.</param>
-/// <param name="ProcessId">Who; null when it could not be told.</param>
+/// <summary>A listening TCP socket.</summary>
+/// <param name="Address">The local address; null for all addresses.</param>
+/// <param name="ProcessId">The ID of the listening process; null if unknown.</param>
 internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int? ProcessId)
 {
     public static IEnumerable<ListeningSocket> Read(RemoteAnswer answer)
         => answer.Values("ss").Select(ReadSs).Concat(answer.Values("tcp").Select(ReadProc)).OfType<ListeningSocket>();
 
-    /// <summary>Whether it keeps another from listening there.</summary>
+    /// <summary>Returns whether this socket prevents another process from listening on the given address and port.</summary>
     public bool Holds(IPAddress address, int port) => Port == port && (Address is null || Address.Equals(address));
 
-    /// <summary>Reads a line of <c>ss -ltnp</c>; null for the heading and what is none.</summary>
+    /// <summary>
+    /// Parses a line of <c>ss -ltnp</c> output. Returns null for the header and for lines that are not listening sockets.
+    /// </summary>
     public static ListeningSocket? ReadSs(string line)
     {
         Match match = SsLine().Match(line);
@@ -26,7 +28,10 @@ internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int
             : null;
     }
 
-    /// <summary>Reads a line of /proc/net/tcp or tcp6, for hosts without ss; null when nobody listens on it. It names no process.</summary>
+    /// <summary>
+    /// Parses a line of /proc/net/tcp or tcp6, for hosts without ss. Returns null if the socket is not listening. The result has no process
+    /// ID.
+    /// </summary>
     public static ListeningSocket? ReadProc(string line)
     {
         Match match = ProcLine().Match(line);
@@ -39,15 +44,17 @@ internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int
         return new(Specific(ReadAddress(match.Groups[1].Value)), port, null);
     }
 
-    /// <summary>An address as /proc/net/tcp and tcp6 write it: words of four bytes in the machine's order, which is little endian wherever
-    /// etcd is supported.</summary>
+    /// <summary>
+    /// Parses an address from /proc/net/tcp or tcp6: four-byte words in host byte order, which is little-endian on every platform that etcd
+    /// supports.
+    /// </summary>
     public static IPAddress ReadAddress(string hex)
     {
         var address = new IPAddress([.. Convert.FromHexString(hex).Chunk(4).SelectMany(Enumerable.Reverse)]);
         return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
     }
 
-    // "*", "0.0.0.0", "[::]", "127.0.0.53%lo", "[fe80::1]%eth0".
+    // Examples of the input: "*", "0.0.0.0", "[::]", "127.0.0.53%lo", "[fe80::1]%eth0".
     private static IPAddress? AddressOf(string text)
         => IPAddress.TryParse(text.Split('%')[0].Trim('[', ']'), out IPAddress? address) ? Specific(address) : null;
 

@@ -6,7 +6,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The member's manifest, where there is one, and what else the kubelet would run from its folder.</summary>
+/// <summary>Checks the member's existing manifest, and any other files that the kubelet would run from the manifest folder.</summary>
 internal sealed class ManifestCheck : IHostCheck
 {
     public static IReadOnlyList<HostStep> Steps { get; } =
@@ -19,23 +19,23 @@ internal sealed class ManifestCheck : IHostCheck
         yield return OfManifest(subject, answer) with { Target = MemberSteps.ManifestPath };
         if (answer.Of(ManifestFolder.Query) is not { } folder)
         {
-            yield return Unknown(EtcdHostCheckKind.ManifestFolder, "what is in the manifest folder");
+            yield return Unknown(EtcdHostCheckKind.ManifestFolder, "the contents of the manifest folder");
             yield break;
         }
 
         if (folder.Others.Count == 0)
         {
-            yield return Pass(EtcdHostCheckKind.ManifestFolder, "nothing else is in the manifest folder");
+            yield return Pass(EtcdHostCheckKind.ManifestFolder, "the manifest folder has no other files");
         }
 
-        const string Remedy = "Move it out of the folder, unless it is a pod that is meant to run.";
+        const string Remedy = "Move the file out of the manifest folder, unless its pod is meant to run.";
         foreach (string path in folder.Others.Order(StringComparer.Ordinal))
         {
             yield return (folder.OtherEtcds.Contains(path)
                 ? Error(
                     EtcdHostCheckKind.ManifestFolder,
-                    $"{path} is another manifest of etcd; the kubelet runs every file in the folder, also a backup", Remedy)
-                : Warn(EtcdHostCheckKind.ManifestFolder, $"{path} lies in the manifest folder; the kubelet runs it too", Remedy)) with
+                    $"{path} is another etcd manifest; the kubelet runs every file in the folder, including backup copies", Remedy)
+                : Warn(EtcdHostCheckKind.ManifestFolder, $"{path} is in the manifest folder; the kubelet runs it too", Remedy)) with
             { Target = path };
         }
     }
@@ -43,15 +43,15 @@ internal sealed class ManifestCheck : IHostCheck
     private static CheckResult OfManifest(PreflightSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Manifest;
-        const string Remedy = "Install-EtcdStaticPod replaces it, which starts etcd anew.";
-        const string Empty = "is empty, as a power cut leaves a file that was not synced";
+        const string Remedy = "Run Install-EtcdStaticPod to replace the manifest. This restarts etcd.";
+        const string Empty = "is empty, possibly because of a power failure before the file was synced";
         PathState found = answer.State.Paths[MemberSteps.ManifestPath];
         string? text = answer.Of(HostEtcd.ManifestQuery);
         string desired = EtcdManifest.Write(subject.Topology, subject.Member);
-        return found.Kind == PathKind.Absent ? Pass(Kind, "not there yet")
-            : found.Kind != PathKind.File ? Error(Kind, "is no regular file", "Move it out of the folder.")
-            : BootstrapFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "there, and the topology's own")
-            : Warn(Kind, text is "" ? Empty : "there, and not what the topology makes", Remedy)
+        return found.Kind == PathKind.Absent ? Pass(Kind, "does not exist yet")
+            : found.Kind != PathKind.File ? Error(Kind, "is not a regular file", "Move it out of the manifest folder.")
+            : BootstrapFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "exists and matches the topology")
+            : Warn(Kind, text is "" ? Empty : "exists but does not match the topology", Remedy)
                 with
             { IsMended = true };
     }

@@ -4,7 +4,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The host's name, which is part of the name of etcd's pod, and its cgroups.</summary>
+/// <summary>Checks the host name, which becomes part of the etcd pod's name, and the cgroup version.</summary>
 internal sealed class NodeCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => KubeletFacts.Query;
@@ -21,6 +21,6 @@ internal sealed class NodeCheck : IHostCheck
         yield return Result(
             EtcdHostCheckKind.CgroupVersion,
             facts.CgroupVersion is { } version ? Pass(EtcdHostCheckKind.CgroupVersion, $"cgroup {version}", version)
-                : Unknown(EtcdHostCheckKind.CgroupVersion, "its version of cgroups"));
+                : Unknown(EtcdHostCheckKind.CgroupVersion, "its cgroup version"));
     }
 }

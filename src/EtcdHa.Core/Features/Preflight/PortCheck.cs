@@ -8,10 +8,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The ports etcd listens on are free, or held by this member's own etcd; and no other etcd runs on the host.</summary>
+/// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
 internal sealed class PortCheck : IHostCheck
 {
-    // A process's command line may hold secrets, so only etcd's name and directory are read from it.
+    // A command line may contain secrets, so the script extracts only etcd's name and data directory.
     public HostQuery Query(PreflightSubject subject) => new(HostProcesses.UidFunction + $$"""
         owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
         ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
@@ -42,12 +42,12 @@ internal sealed class PortCheck : IHostCheck
     {
         if (answer.Value("sockets") is null)
         {
-            return [Unknown(EtcdHostCheckKind.Port, "who listens on its ports")];
+            return [Unknown(EtcdHostCheckKind.Port, "its listening ports")];
         }
 
         Listener[] listeners = [.. Listeners(subject, answer)];
 
-        // A process that is not there any more holds no port: an etcd that fails at each start comes and goes.
+        // Ignore the sockets of processes that have already exited, such as a crash-looping etcd.
         ListeningSocket[] sockets =
             [.. ListeningSocket.Read(answer).Where(s => s.ProcessId is not { } id || Array.Exists(listeners, l => l.Id == id))];
         string others = string.Join(", ", listeners.Where(l => l is { IsEtcd: true, IsMember: false }).Select(l => l.Text));
@@ -58,16 +58,16 @@ internal sealed class PortCheck : IHostCheck
             others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
                 : Warn(
                     EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,
-                    "Stop it and disable its unit, unless it is meant to be there: "
-                        + "both use the same disk, and clients may take one for the other."),
+                    "Stop the other etcd and disable its unit, unless it is meant to run. "
+                        + "Both instances share the disk, and clients may connect to the wrong one."),
         ];
     }
 
-    // One port for metrics may be wanted at several addresses.
+    // Group by port, because etcd may listen on the metrics port at several addresses.
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // What another user calls etcd is not the member's, whatever its arguments say.
+    // An etcd process that another user owns is never this member, regardless of its arguments.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
@@ -82,7 +82,7 @@ internal sealed class PortCheck : IHostCheck
             yield return new(
                 int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0,
                 $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
-                    + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown place"})" : ")"),
+                    + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")"),
                 isEtcd,
                 isEtcd && user is null && name == subject.Member.Name && data == subject.Topology.DataDirectory);
         }
@@ -94,16 +94,16 @@ internal sealed class PortCheck : IHostCheck
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Port;
         string target = desired.Port.ToString(CultureInfo.InvariantCulture);
         string port = $"the {desired.Use} port {target}";
-        string another = $"give the member another {desired.Use} port.";
+        string another = $"assign a different {desired.Use} port to the member.";
         Listener? holder = socket?.ProcessId is { } id ? Array.Find(listeners, l => l.Id == id) : null;
         CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
             : holder is null ? Error(
-                Kind, $"{port} is in use; the host does not tell by which process",
-                $"Find the process with ss -ltnp (package iproute2) and end it, or {another}")
-            : holder.IsMember ? Pass(Kind, $"{port} is held by {subject.Member.Name}'s own etcd, process {holder.Id}")
+                Kind, $"{port} is in use by an unknown process",
+                $"Find the process with ss -ltnp (package iproute2) and stop it, or {another}")
+            : holder.IsMember ? Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}")
             : Error(
-                Kind, $"{port} is held by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
-                $"End that process, and what starts it, or {another}");
+                Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
+                $"Stop that process and the service that starts it, or {another}");
         return result with { Target = target, Value = holder?.Id };
     }
 

@@ -1,12 +1,14 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Shell functions of several checks. Each is defined by every script that uses it.</summary>
+/// <summary>Shell functions that several checks share. Each script includes the functions that it uses.</summary>
 internal static class PreflightFunctions
 {
-    /// <summary>Seconds a connection has to come about.</summary>
+    /// <summary>The connection timeout in seconds.</summary>
     public const string ConnectSeconds = "3";
 
-    /// <summary><c>nearest PATH</c> prints the nearest directory above a path: there it will be made.</summary>
+    /// <summary>
+    /// Defines <c>nearest PATH</c>, which prints the path if it is a directory, or otherwise its nearest existing parent directory.
+    /// </summary>
     public const string Nearest = """
         nearest() {
             near=$1
@@ -16,13 +18,16 @@ internal static class PreflightFunctions
 
         """;
 
-    /// <summary><c>last_line</c> makes what a program said a field.</summary>
+    /// <summary>Defines <c>last_line</c>, which turns the last line of a program's output into a single output field.</summary>
     public const string LastLine = """
         last_line() { tail -n 1 | tr '|\r' '  '; }
 
         """;
 
-    /// <summary><c>connect HOST PORT</c> prints the exit status and words of a connection; bash's end with "Invalid argument".</summary>
+    /// <summary>
+    /// Defines <c>connect HOST PORT</c>, which tests a TCP connection and prints the exit code and error message. It drops the trailing
+    /// "Invalid argument" line that bash prints.
+    /// </summary>
     public const string Connect = LastLine + $$"""
         connect() {
             python='import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])))'

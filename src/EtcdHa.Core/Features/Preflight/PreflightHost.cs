@@ -3,16 +3,16 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>A member's host to look at: connected to, or the reason why it could not be.</summary>
-/// <param name="Session">The open connection; the caller disposes it. Null: there is none.</param>
+/// <summary>A member's host to check, with either an open connection or the connection error.</summary>
+/// <param name="Session">The open connection, which the caller disposes; null if the connection failed.</param>
 internal sealed record PreflightHost(
     EtcdMember Member, string HostName, ExpectedFiles Expected, HostSession? Session, EtcdHaException? Failure)
 {
-    /// <summary>What a plan's look has told already; null: nothing.</summary>
+    /// <summary>The query results that planning has already collected from the host; null if there are none.</summary>
     public HostAnswer? Known { get; init; }
 
-    /// <summary>Connects to a member's host; a host that cannot be reached is a result, not an exception.</summary>
-    /// <param name="nameOf">Tells the SSH target; may fail as <paramref name="open"/> may.</param>
+    /// <summary>Connects to a member's host. A connection error is returned in the result instead of being thrown.</summary>
+    /// <param name="nameOf">Returns the member's SSH target. Its errors are handled like those of <paramref name="open"/>.</param>
     public static async Task<PreflightHost> OpenAsync(
         EtcdMember member, ExpectedFiles expected, Func<EtcdMember, string> nameOf, Func<EtcdMember, Task<HostSession>> open)
     {

@@ -1,8 +1,9 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>What the build will be told, as far as hosts must be fit for it.</summary>
-/// <param name="Generator">What will write the manifest: only <see cref="EtcdManifestGenerator.Kubeadm"/> needs kubeadm.</param>
-/// <param name="IsVerdictEnough">True when nobody sees the rows that pass: their figures need not be measured.</param>
+/// <summary>The installation options that affect the preflight checks.</summary>
+/// <param name="Generator">The tool that will generate the manifest. Only <see cref="EtcdManifestGenerator.Kubeadm"/> needs
+/// kubeadm.</param>
+/// <param name="IsVerdictEnough">Whether passing results are hidden from the user, so that exact measurements can be skipped.</param>
 internal sealed record PreflightOptions(
     EtcdManifestGenerator Generator = EtcdManifestGenerator.Native,
     EtcdStaleData StaleData = EtcdStaleData.Refuse,

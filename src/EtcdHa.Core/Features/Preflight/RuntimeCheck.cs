@@ -6,10 +6,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The container runtime the kubelet is to use, and its cgroup driver: the kubelet's own must be the same.</summary>
+/// <summary>Checks the container runtime that the kubelet will use, and that both use the same cgroup driver.</summary>
 internal sealed class RuntimeCheck : IHostCheck
 {
-    // What the kubelet is told already, by EtcdHa or by hand: the last line counts, as a flag goes before the file.
+    // Reads the cgroup driver that the kubelet is already configured with. The last output line wins, because a flag overrides the file.
     public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
         for file in {{PosixShell.Join(KubeletOptions.GuideConfigPath, subject.Kubelet.ConfigPath)}}; do
             if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi
@@ -24,7 +24,7 @@ internal sealed class RuntimeCheck : IHostCheck
         if (facts.Runtimes.Count == 0)
         {
             return [Error(
-                EtcdHostCheckKind.ContainerRuntime, "no container runtime's socket was found, so the kubelet cannot start etcd",
+                EtcdHostCheckKind.ContainerRuntime, "no container runtime socket was found, so the kubelet cannot start etcd",
                 "Install and start containerd or CRI-O, or Docker with cri-dockerd.")];
         }
 
@@ -56,7 +56,7 @@ internal sealed class RuntimeCheck : IHostCheck
         {
             yield return Warn(
                 Kind, warning.TrimEnd('.'),
-                "Look at the host's container runtime, or name it in kubelet.containerRuntimeEndpoint of the topology.");
+                "Check the host's container runtime, or set kubelet.containerRuntimeEndpoint in the topology.");
         }
 
         if (runtime is null)
@@ -69,11 +69,11 @@ internal sealed class RuntimeCheck : IHostCheck
         bool isReported = runtime.ReportsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
         if (runtime.CgroupDriver is { } driver)
         {
-            yield return configured == driver ? Pass(Driver, $"{driver}, in kubelet and runtime", driver)
-                : configured is null || isReported ? Pass(Driver, $"{driver} in the runtime; the kubelet takes it over", driver)
+            yield return configured == driver ? Pass(Driver, $"the kubelet and the runtime both use {driver}", driver)
+                : configured is null || isReported ? Pass(Driver, $"the runtime uses {driver}, and the kubelet will use the same", driver)
                 : Error(
-                    Driver, $"the kubelet is configured for {configured}, but {runtime.Runtime} has {driver}",
-                    $"Install-EtcdKubeletService gives the kubelet {driver}; "
+                    Driver, $"the kubelet is configured for {configured}, but {runtime.Runtime} uses {driver}",
+                    $"Run Install-EtcdKubeletService to switch the kubelet to {driver}, "
                         + $"or set {configured} in {runtime.DriverSetting} and restart the runtime.")
                     with
                 { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };

@@ -3,7 +3,9 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>SELinux and AppArmor: only told. What they deny shows in <see cref="WritablePathCheck"/>.</summary>
+/// <summary>
+/// Reports the state of SELinux and AppArmor for information only. <see cref="WritablePathCheck"/> detects the writes that they deny.
+/// </summary>
 internal sealed class SecurityModuleCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => new("""
@@ -17,12 +19,12 @@ internal sealed class SecurityModuleCheck : IHostCheck
         yield return (answer.Value("selinux"), answer.Value("apparmor")) switch
         {
             ("1", _) => Inform(
-                Kind, "SELinux enforces; etcd needs its label on the data directory if the container runtime has SELinux on",
-                "When etcd is denied its files: ausearch -m avc -ts recent.") with
+                Kind, "SELinux is enforcing; if the container runtime uses SELinux, the data directory needs a label that etcd can access",
+                "If etcd is denied access to its files, run ausearch -m avc -ts recent.") with
             { Value = "SELinux enforcing" },
             ("0", _) => Pass(Kind, "SELinux is permissive", "SELinux permissive"),
-            (_, "Y") => Pass(Kind, "AppArmor is on", "AppArmor"),
-            _ => Pass(Kind, "neither SELinux nor AppArmor is on", "none"),
+            (_, "Y") => Pass(Kind, "AppArmor is enabled", "AppArmor"),
+            _ => Pass(Kind, "neither SELinux nor AppArmor is enabled", "none"),
         };
     }
 }

@@ -4,7 +4,9 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The programs every script of a later step uses. That this one runs at all proves login, shell and sudo.</summary>
+/// <summary>
+/// Checks that the programs used by later scripts are installed. Running this check also verifies the login, the shell and sudo.
+/// </summary>
 internal sealed class ShellCheck : IHostCheck
 {
     private static readonly string[] Tools =
@@ -21,10 +23,10 @@ internal sealed class ShellCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         string[] missing = answer.Values("tool-missing");
-        yield return answer.Value("tools") is null ? Unknown(EtcdHostCheckKind.Shell, "which programs it has")
-            : missing.Length == 0 ? Pass(EtcdHostCheckKind.Shell, "runs scripts, and the programs they use are there")
+        yield return answer.Value("tools") is null ? Unknown(EtcdHostCheckKind.Shell, "which programs are installed")
+            : missing.Length == 0 ? Pass(EtcdHostCheckKind.Shell, "the shell works, and all required programs are installed")
             : Error(
-                EtcdHostCheckKind.Shell, $"not on the host: {string.Join(", ", missing)}",
-                "Install them; they come with coreutils, findutils, grep, sed and systemd.");
+                EtcdHostCheckKind.Shell, $"required programs are missing: {string.Join(", ", missing)}",
+                "Install the missing programs. They are in the coreutils, findutils, grep, sed and systemd packages.");
     }
 }

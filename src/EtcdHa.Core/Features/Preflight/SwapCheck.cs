@@ -5,7 +5,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The kubelet's failSwapOn is on by default, and the page's configuration leaves it so.</summary>
+/// <summary>Checks that swap is off. The kubelet's failSwapOn is enabled by default, and the kubeadm guide does not change it.</summary>
 internal sealed class SwapCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)
@@ -14,17 +14,17 @@ internal sealed class SwapCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Swap;
-        const string Remedy = "swapoff -a, and take it out of /etc/fstab or mask its unit. "
+        const string Remedy = "Run swapoff -a, and remove the swap entry from /etc/fstab or mask its unit. "
             + "A member that is swapped out misses its heartbeats.";
 
-        // The first line is the heading.
+        // The first line of /proc/swaps is the header.
         string[] lines = answer.Values("swap");
         string areas = string.Join(", ", lines.Skip(1));
-        yield return lines.Length == 0 ? Unknown(Kind, "whether it swaps")
+        yield return lines.Length == 0 ? Unknown(Kind, "whether swap is on")
             : areas.Length == 0 ? Pass(Kind, "no swap")
             : KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn")
-                ? Warn(Kind, $"swap is on: {areas}; the kubelet is told to start with it", Remedy)
-            : answer.State.Units[MemberSteps.KubeletUnit].IsRunning ? Warn(Kind, $"swap is on: {areas}; the kubelet runs with it", Remedy)
-            : Error(Kind, $"swap is on: {areas}; the kubelet does not start with it", Remedy);
+                ? Warn(Kind, $"swap is on: {areas}; the kubelet is configured to allow swap", Remedy)
+            : answer.State.Units[MemberSteps.KubeletUnit].IsRunning ? Warn(Kind, $"swap is on: {areas}; the kubelet runs anyway", Remedy)
+            : Error(Kind, $"swap is on: {areas}; the kubelet does not start while swap is on", Remedy);
     }
 }

@@ -3,7 +3,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>systemd must be process 1: the page has it run the kubelet.</summary>
+/// <summary>Checks that systemd is process 1, because the kubeadm guide runs the kubelet as a systemd unit.</summary>
 internal sealed class SystemdCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => new("""
@@ -17,10 +17,10 @@ internal sealed class SystemdCheck : IHostCheck
         yield return answer.Value("init") switch
         {
             "systemd" => Pass(EtcdHostCheckKind.Systemd, $"{version} is process 1", version),
-            null or "" => Unknown(EtcdHostCheckKind.Systemd, "what process 1 is"),
+            null or "" => Unknown(EtcdHostCheckKind.Systemd, "the name of process 1"),
             var other => Error(
                 EtcdHostCheckKind.Systemd, $"process 1 is {other}, not systemd",
-                "Use a host that systemd started: the kubelet is a systemd unit here, as on the page."),
+                "Use a host that boots with systemd. EtcdHa runs the kubelet as a systemd unit, as the kubeadm guide does."),
         };
     }
 }

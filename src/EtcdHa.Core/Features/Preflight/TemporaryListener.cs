@@ -7,16 +7,19 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Listens on a member's client and peer port where nobody does yet, so that its peers can try a real connection. It is systemd's own
-/// systemd-socket-activate, which every host has: it accepts, starts <c>true</c> and hangs up. It ends when it is told to, and after
-/// <see cref="LongestLife"/> in any case.
+/// Listens on a member's unused client and peer ports, so that the other hosts can test real connections. The listener is
+/// systemd-socket-activate, which is on every systemd host. It accepts a connection, runs <c>true</c> and disconnects. It exits when it is
+/// stopped, or after <see cref="LongestLife"/> at the latest.
 /// </summary>
 internal static class TemporaryListener
 {
-    /// <summary>After so long it ends by itself: the workstation or the connection may be gone.</summary>
+    /// <summary>The time after which the listener exits by itself, in case the workstation or the connection is lost.</summary>
     public static readonly TimeSpan LongestLife = TimeSpan.FromSeconds(45);
 
-    /// <summary>Starts it and prints the ports. Where a manifest is, the port is left to etcd. setsid: sudo ends its own session.</summary>
+    /// <summary>
+    /// Returns a script that starts the listener and prints its ports. If the host has an etcd manifest, the ports are left free for etcd.
+    /// The script uses setsid because sudo terminates its own session.
+    /// </summary>
     public static string Script(PreflightSubject subject, string marker) => $$"""
         [ ! -e {{PosixShell.Quote(MemberSteps.ManifestPath)}} ] || exit 0
         for program in systemd-socket-activate /usr/lib/systemd/systemd-activate /lib/systemd/systemd-activate; do
@@ -43,7 +46,7 @@ internal static class TemporaryListener
 
         """;
 
-    /// <summary>Ends it, waits until it is gone, and prints whether it was still there.</summary>
+    /// <summary>Returns a script that stops the listener, waits for it to exit, and prints whether it was still running.</summary>
     public static string StopScript(string marker) => HostProcesses.MarkedFunction([marker]) + """
         was=ended signal=TERM tries=0
         ids=$(marked)
@@ -64,7 +67,7 @@ internal static class TemporaryListener
     public static int[] Ports(PreflightSubject subject)
         => [subject.Member.EffectiveClientPort(subject.Topology), subject.Member.EffectivePeerPort(subject.Topology)];
 
-    // As /proc/net/tcp has it: words of four bytes in the machine's order.
+    // Formats the address as /proc/net/tcp does: four-byte words in host byte order.
     private static string Address(EtcdMember member)
         => Convert.ToHexString([.. IPAddress.Parse(member.Address).GetAddressBytes().Chunk(4).SelectMany(Enumerable.Reverse)]);
 

@@ -6,15 +6,15 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Root can write where files are placed, and the SSH user in their home: tried with a directory and a file that go again, as a mount
-/// option, an attribute or a security module shows in no mode. Nothing is tried in the manifest folder, of which the kubelet runs every
-/// file.
+/// Checks that root can write to the installation paths and that the SSH user can write to their home directory. The check creates and
+/// removes a temporary directory and file, because the file mode does not reveal mount options, attributes or security modules. Nothing is
+/// written to the manifest folder, because the kubelet runs every file there.
 /// </summary>
 internal sealed class WritablePathCheck : IHostCheck
 {
     private const string Home = "~";
 
-    // The manifest folder is asked for by a program: busybox's own test takes root to be able to write anywhere.
+    // Use "env test" for the manifest folder, because BusyBox's built-in test assumes that root can write anywhere.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + PreflightFunctions.LastLine + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe= as=
@@ -50,7 +50,7 @@ internal sealed class WritablePathCheck : IHostCheck
             }
             else if (path != EtcdTopology.DefaultManifestDirectory)
             {
-                yield return Unknown(EtcdHostCheckKind.WritablePath, $"whether {resolved} can be written to") with { Target = resolved };
+                yield return Unknown(EtcdHostCheckKind.WritablePath, $"whether {resolved} is writable") with { Target = resolved };
             }
         }
     }
@@ -59,7 +59,7 @@ internal sealed class WritablePathCheck : IHostCheck
     {
         if (said.Length == 0)
         {
-            return Pass(EtcdHostCheckKind.WritablePath, $"{path} can be written to");
+            return Pass(EtcdHostCheckKind.WritablePath, $"{path} is writable");
         }
 
         string reason = ReachabilityCheck.Reason(said);
@@ -68,11 +68,11 @@ internal sealed class WritablePathCheck : IHostCheck
         return Error(
             EtcdHostCheckKind.WritablePath,
             $"{user} cannot write to {path}: {reason}",
-            !isDenied ? "Remount the file system writable and make room in it; see findmnt -T and df."
+            !isDenied ? "Remount the file system as writable, or free up space on it. Check with findmnt -T and df."
                 : user == "root"
-                    ? "Root is denied by SELinux, AppArmor or an immutable attribute: "
-                        + "see ausearch -m avc -ts recent, journalctl -k and lsattr -d."
-                : "The home directory must be there and belong to the SSH user, whose kubeadmcfg.yaml lies in it: see ls -ld.");
+                    ? "SELinux, AppArmor or an immutable attribute denies root access. "
+                        + "Check with ausearch -m avc -ts recent, journalctl -k and lsattr -d."
+                : "The SSH user must have and own a home directory, because kubeadmcfg.yaml is stored there. Check with ls -ld.");
     }
 
     private static string[] Paths(PreflightSubject subject) =>

@@ -53,7 +53,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdStillServes</c>, <c>EtcdMayServe</c>: there is, or could be, a quorum.
+    /// <exception cref="EtcdClusterException"><c>EtcdStillServes</c>, <c>EtcdMayServe</c>: the cluster has a quorum, or could regain one.
     /// <c>SurvivorWithoutData</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -63,7 +63,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.EtcdStillServes, context.Topology) { Subject = now };
         }
 
-        // Members that are only stopped would form a quorum once they run.
+        // Stopped members that still have their data would form a quorum if they were started.
         EtcdMember[] able = DataGroup.Largest(state.Open.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
         if (able.Length > context.Topology.Members.Count / 2)
         {
@@ -82,7 +82,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, Install(state.Desired, state.Members), cancellationToken);
 
-    /// <summary>Finds what would keep a host from building its data, while the survivor still runs.</summary>
+    /// <summary>
+    /// Records the restore on each host and checks that it has a usable restore tool, before the surviving member is stopped.
+    /// </summary>
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
@@ -96,7 +98,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
         {
-            context.Events.Warning("Revisions are not raised: a client that saw the old cluster may take new data for what it knows.");
+            context.Events.Warning("The revision is not bumped. Clients of the old cluster may mistake new data for their cached data.");
         }
     }
 
@@ -121,7 +123,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         RestoreSource here = state.Source;
         if (here.Survivor is { } survivor)
         {
-            context.Events.Progress(survivor, "Checking its data");
+            context.Events.Progress(survivor, "Checking the member's data");
             RemoteFile kept = await RemoteFile.OfAsync(
                 await context.Hosts.OpenAsync(survivor, cancellationToken), SnapshotPathOf(state), cancellationToken);
             here = await here.FetchAsync(kept, context.StagingPath, cancellationToken);
@@ -132,7 +134,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         RemoteFile file = RemoteFile.Of(here.File!, content.Sha256);
         await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
         {
-            context.Events.Progress(target.Member, "Building its new data");
+            context.Events.Progress(target.Member, "Building the new data directory");
             await restorer.KeepOnlyOfAsync(file, token);
             RestoreMark? mark = await session.QueryAsync(RestoreMark.Query(state.Desired), token);
             if (mark is { IsReady: true })
@@ -205,7 +207,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreMark.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).Newest;
 
-        // The backup comes after the revision was read, because it writes its record to etcd.
+        // Take the backup after reading the revision, because the backup writes a record to etcd.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -240,7 +242,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public ValueTask DisposeAsync() => _snapshot?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Proves that the cluster's own list has the members that were planned, as voters, and no others.</summary>
+    /// <summary>Verifies that etcd's member list contains exactly the planned members, all as voters.</summary>
     /// <exception cref="EtcdClusterException"><c>RestoredMembersDiffer</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
     {
@@ -257,11 +259,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // The image is part of it, because another version of etcd may raise revisions where the first could not.
+    // The restore ID includes the image, because one etcd version may be able to bump the revision while another cannot.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
-    // With its ID known beforehand, a member that loses its data later does not bootstrap a cluster of its own.
+    // Computes the cluster ID in advance, so that a member that later loses its data does not bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
     {
         EtcdTopology founding = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
@@ -281,7 +283,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Once members have run with the new data, a member that lost it must not get older data under the same ID.
+        // Do not resume once members have run with the new data: a member that lost that data must not get older data under the same
+        // cluster ID.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Open.Length > 0 ? null : resumed;
@@ -297,7 +300,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.ClusterNameWrong, request.ClusterName, topology) { Subject = topology };
         }
 
-        // The API servers trust the existing CA. A new one would lock them out.
+        // Require the existing CA. The API servers trust it, and a new CA would lock them out.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         _snapshot = request.SnapshotPath is { } path ? File.OpenRead(path) : null;
         RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request.MayBeUnverified, cancellationToken)
@@ -320,7 +323,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             topology.Members,
             async (member, token) =>
             {
-                context.Events.Progress(member, "Looking");
+                context.Events.Progress(member, "Inspecting");
                 HostSession session = await context.Hosts.OpenAsync(member, token);
                 HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
                 HostQuery<RestoreMark?> mark = RestoreMark.Query(topology);
@@ -353,7 +356,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // The first call is before the data is swapped, unless an interrupted run has recorded the revisions.
+    // The result is cached. The first call must happen before the data is swapped, unless an interrupted run has recorded the revisions.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
@@ -367,7 +370,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
-    // A snapshot has the alarms that were on, raised by members that are no more: with NOSPACE the cluster would take no write.
+    // A snapshot contains the alarms of the old members, which no longer exist. With NOSPACE, the restored cluster would reject writes.
     private async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
@@ -386,7 +389,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.RestoredWithoutSpace, desired, alarms, armed.DbSize, quota) { Subject = desired };
         }
 
-        context.Events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
+        context.Events.Warning($"The snapshot contains the alarm {alarms}. Disarming it, because the database is below its quota.");
         foreach ((string id, EtcdAlarmKind alarm)
             in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
         {

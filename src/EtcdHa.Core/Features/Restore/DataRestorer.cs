@@ -8,9 +8,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>Gives one member data made of a snapshot. All is made ready beside the old data first; only then that is moved aside, and the
-/// new renamed into its place. Each step may be cut at any moment and done again.</summary>
-/// <param name="target">The member as it is to be: the topology has the new token.</param>
+/// <summary>
+/// Restores one member's data from a snapshot. The new data is first built next to the old data. Then the old data is moved aside, and the
+/// new data is renamed into its place. Each step may be interrupted and repeated.
+/// </summary>
+/// <param name="target">The desired member. Its topology has the new cluster token.</param>
 internal sealed class DataRestorer(HostSession session, MemberTarget target)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -20,8 +22,10 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     private string Begin => $"folder={PosixShell.Quote(RestoreMark.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
-    /// <summary>Writes down what is restored. What another restore left in its folder goes; a folder that is none of ours is moved
-    /// aside.</summary>
+    /// <summary>
+    /// Records the restore in the working directory on the host. Files from a different restore are deleted. An existing directory that
+    /// this module did not create is moved aside.
+    /// </summary>
     public Task MarkAsync(string source, RestoreRevisions revisions, CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
         $$"""
@@ -38,15 +42,21 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         """,
         ShortTime, cancellationToken);
 
-    /// <summary>Takes the member's own database for the snapshot. Its etcd has ended for good: the file stays as it is.</summary>
+    /// <summary>
+    /// Uses the member's own database as the snapshot, through a hard link. etcd must be stopped permanently, so that the file no longer
+    /// changes.
+    /// </summary>
     public Task KeepDatabaseAsync(CancellationToken cancellationToken) => ChangeAsync(
         "keep the member's data",
         "if [ -e \"$data/member/snap/db\" ]; then ln -f -- \"$data/member/snap/db\" \"$folder/snapshot.db\"; fi\n",
         ShortTime, cancellationToken);
 
-    /// <summary>Removes what was made of another file: a member's data may have grown since a restore of it was interrupted.</summary>
+    /// <summary>
+    /// Deletes working files that came from a different snapshot. The source member's data may have changed since a restore was
+    /// interrupted.
+    /// </summary>
     public Task KeepOnlyOfAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
-        "look what is there of the snapshot",
+        "check for an earlier copy of the snapshot",
         $$"""
         if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{file.Sha256}} ]; then
             rm -rf -- "$folder/data"
@@ -72,9 +82,10 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             LongTime, cancellationToken);
     }
 
-    /// <summary>Makes the member's data, beside what it has.</summary>
-    /// <param name="raiseBy">So many revisions are left out, so that clients that watched before see them only grow; 0: none.</param>
-    /// <param name="hasChecksum">False where etcd would not find its checksum at the end, as in a member's own database.</param>
+    /// <summary>Builds the member's new data directory next to its current data.</summary>
+    /// <param name="raiseBy">The amount by which to bump the revision, so that watching clients never see it decrease. 0 does not bump
+    /// it.</param>
+    /// <param name="hasChecksum">False if the file has no trailing checksum, as with a member's own database.</param>
     public Task MakeAsync(RestoreTool tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
     {
         string[] words =
@@ -98,13 +109,13 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             LongTime, cancellationToken);
     }
 
-    /// <summary>Moves the old data aside, and the new into its place. No etcd runs.</summary>
-    /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: one does; nothing was moved.</exception>
+    /// <summary>Moves the old data aside and the new data into its place. etcd must be stopped.</summary>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: etcd is still running, and nothing was moved.</exception>
     public async Task PutAsync(CancellationToken cancellationToken)
     {
         string log = MemberSteps.WalDirectory(Topology, target.Member);
         RemoteOutput answer = await session.ChangeAsync(
-            "put the restored data into its place",
+            "move the restored data into place",
             AsideScript.Functions + Script($$"""
                 log={{PosixShell.Quote(log)}}
                 data_aside "$data" "$log"
@@ -131,10 +142,11 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             : answer.ThrowIfFailed();
     }
 
-    /// <summary>Writes down that members may run with the new data from now on, unless a run that was interrupted has cleaned up
-    /// here.</summary>
+    /// <summary>
+    /// Records that members may now run with the new data. Does nothing if an interrupted run has already cleaned up this host.
+    /// </summary>
     public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
-        "begin to start the members", "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
+        "record the start of the members", "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
         cancellationToken);
 
     private string Script(string text) => Begin + text.ReplaceLineEndings("\n");

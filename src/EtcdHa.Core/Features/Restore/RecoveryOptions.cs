@@ -8,13 +8,13 @@ using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>Finds what could bring a cluster back, and changes nothing.</summary>
+/// <summary>Finds the options for recovering a cluster. Changes nothing.</summary>
 internal sealed class RecoveryOptions(ClusterContext context)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(15);
 
-    /// <param name="snapshots">Those that are whole; another cluster's is shown as no way.</param>
-    /// <returns>The ways, best first; empty when all members serve.</returns>
+    /// <param name="snapshots">The intact snapshots. A snapshot of another cluster is listed as unusable.</param>
+    /// <returns>The recovery options, best first. Empty if all members are healthy.</returns>
     public async Task<IReadOnlyList<EtcdRecoveryOption>> FindAsync(
         IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
     {
@@ -25,7 +25,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             return [.. targets.Where(s => s.Service != EtcdMemberService.Serving).Select(s => s.CanStart ? Start([s]) : Repair(s))];
         }
 
-        // Whoever cannot be asked may have all its data.
+        // A host that cannot be inspected may still have all its data, so it counts toward a possible quorum.
         Site[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
         bool mayServe = able.Length > context.Topology.Members.Count / 2;
         ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
@@ -39,7 +39,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
         ];
     }
 
-    // By what is in the data, never by a file's time. The revision counts first: term and index begin anew with each restore.
+    // Sort by the position in the data, never by file time. The revision comes first, because each restore resets the Raft term and index.
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
     {
         long? newest = all.Max(o => o.Revision);
@@ -83,7 +83,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private EtcdRecoveryOption FromMember(Site target) => Of(target, EtcdRecoveryWay.RestoreFromMember) with
     {
-        Loses = target.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
+        Loses = target.Position is null ? "possibly all data: the database cannot be read" : "writes that had not reached this member",
         Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{context.Topology}'",
     };
 
@@ -95,7 +95,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             Way = EtcdRecoveryWay.RestoreFromSnapshot,
             Source = snapshot.Path,
             Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
-            Loses = "what was written since",
+            Loses = "writes made since the snapshot",
             Revision = DataPosition.Of(snapshot).Revision,
             Index = snapshot.ConsistentIndex,
             Term = snapshot.Term,
@@ -121,23 +121,25 @@ internal sealed class RecoveryOptions(ClusterContext context)
     };
 
     private static string Between(long? revision, long? newest)
-        => revision is null ? "" : $", after revision {revision}" + (newest > revision ? $" and up to {newest} at least" : "");
+        => revision is null ? "" : $" (after revision {revision}" + (newest > revision ? $", up to at least {newest})" : ")");
 
     private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
-    // Data: null where the host does not answer, or the data is not where the topology expects it.
+    // Data is null if the host does not answer, or if the data is not where the topology expects it.
     private sealed record Site(EtcdMember Member, EtcdMemberService Service, string Reason, DataDirectoryState? Data, long? Size)
     {
         public DataPosition? Position { get; init; }
 
-        /// <summary>Why the data cannot be inspected on a host that answers.</summary>
+        /// <summary>The reason why the data cannot be inspected although the host answers.</summary>
         public EtcdHostException? Obstacle { get; init; }
 
-        /// <summary>Its host is away, or nothing runs on it though its data is there.</summary>
+        /// <summary>
+        /// Whether starting the member may be enough: its host could not be inspected, or it has data but is not running.
+        /// </summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdMemberService.NotServing);
 
         public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
-            : Data is null ? $"its host does not answer ({Reason})"
+            : Data is null ? $"the host does not answer ({Reason})"
             : DataOwnership.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
             : "no data";
     }

@@ -20,7 +20,7 @@ internal sealed class RestoreApiServers(
 
     public IEnumerable<string> RestartableHosts => Restartable.Select(server => server.HostName);
 
-    /// <summary>What the operator still has to restart.</summary>
+    /// <summary>The message that lists the components the operator still has to restart.</summary>
     public string Advice => "etcd was restored. "
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
             : "No API server was restarted. Restart all of them now. ")

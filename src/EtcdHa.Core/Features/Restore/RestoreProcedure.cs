@@ -41,7 +41,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = token => Restore.PrepareAsync(state, token),
             },
 
-            // Only a running member with data keeps members without data from bootstrapping an empty cluster.
+            // Disable these members before the others stop. Without a running member that has data, they would bootstrap an empty cluster.
             new("disable-empty-members", "Keep the members without data from starting")
             {
                 Pending = Change.On(empty, Stop),

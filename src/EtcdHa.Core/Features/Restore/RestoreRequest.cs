@@ -1,21 +1,21 @@
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>What the operator asked of a restore. <see cref="Survivor"/> counts only without <see cref="SnapshotPath"/>.</summary>
+/// <summary>The operator's options for a restore. <see cref="Survivor"/> is ignored if <see cref="SnapshotPath"/> is set.</summary>
 /// <param name="ClusterName">The name that the operator typed as a confirmation.</param>
 internal sealed record RestoreRequest(string ClusterName)
 {
-    /// <summary>An absolute path.</summary>
+    /// <summary>The absolute path of the snapshot to restore.</summary>
     public string? SnapshotPath { get; init; }
 
-    /// <summary>The name of the member whose data all members get.</summary>
+    /// <summary>The name of the member whose data is restored to all members.</summary>
     public string? Survivor { get; init; }
 
-    /// <summary>The names of members whose hosts are gone for good.</summary>
+    /// <summary>The names of members whose hosts are permanently lost.</summary>
     public IReadOnlyCollection<string> LostMembers { get; init; } = [];
 
-    /// <summary>True also accepts a file without a checksum, and a snapshot of another cluster.</summary>
+    /// <summary>Whether to also accept a snapshot that has no checksum or comes from another cluster.</summary>
     public bool MayBeUnverified { get; init; }
 
-    /// <summary>True continues even if the image's etcd is too old to raise the revision.</summary>
+    /// <summary>Whether to continue even if the image's etcd is too old to bump the revision.</summary>
     public bool MayKeepRevision { get; init; }
 }

@@ -4,20 +4,20 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>What a cluster is made anew of: a snapshot on this machine, or what a member has on its host.</summary>
-/// <param name="Id">Tells a restore of the same again: the file's SHA-256, or the member's name.</param>
+/// <summary>The data that a cluster is restored from: a snapshot on the workstation, or the database of a surviving member.</summary>
+/// <param name="Id">Identifies the source when a restore is resumed: the file's SHA-256, or the member's name.</param>
 internal sealed record RestoreSource(string Id)
 {
-    /// <summary>The snapshot, open; null: the survivor's data is still to be fetched.</summary>
+    /// <summary>The open snapshot file, or null if the surviving member's database has not been downloaded yet.</summary>
     public FileStream? File { get; init; }
 
-    /// <summary>What is in that file.</summary>
+    /// <summary>The result of reading <see cref="File"/>.</summary>
     public EtcdSnapshot? Content { get; init; }
 
     public EtcdMember? Survivor { get; init; }
 
-    /// <param name="file">Stays open.</param>
-    /// <param name="mayBeUnproven">True: also one without its seal, and another cluster's.</param>
+    /// <param name="file">The snapshot file. It is left open.</param>
+    /// <param name="mayBeUnproven">Whether to also accept a snapshot that has no checksum or comes from another cluster.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotNotFit</c>.</exception>
     public static RestoreSource Of(FileStream file, EtcdTopology topology, bool mayBeUnproven, CancellationToken cancellationToken)
     {
@@ -30,16 +30,19 @@ internal sealed record RestoreSource(string Id)
             : throw new EtcdClusterException(EtcdError.SnapshotNotFit, file.Name, why) { Subject = found };
     }
 
-    /// <summary>Null for a snapshot of the topology's cluster. By addresses, as each restore gives the members other IDs.</summary>
+    /// <summary>
+    /// Returns why a snapshot does not belong to the topology's cluster, or null if it does. Compares peer URLs, because each restore gives
+    /// the members new IDs.
+    /// </summary>
     public static string? WhyForeign(EtcdSnapshot snapshot, EtcdTopology topology)
     {
         string[] peers = [.. snapshot.Members.SelectMany(m => m.PeerUrls)];
         return topology.Members.Any(m => peers.Contains(m.PeerUrl(topology)))
-            ? null : "it is of a cluster whose members were " + string.Join(", ", peers);
+            ? null : "the snapshot comes from another cluster, with the members " + string.Join(", ", peers);
     }
 
-    /// <summary>Brings the survivor's database to this machine and checks it as a snapshot is.</summary>
-    /// <param name="folder">Where it takes room until the caller closes <see cref="File"/>.</param>
+    /// <summary>Downloads the surviving member's database to the workstation, and checks it like a snapshot.</summary>
+    /// <param name="folder">The folder for the temporary copy, which uses disk space until the caller closes <see cref="File"/>.</param>
     /// <exception cref="EtcdHaException"><c>SurvivorDamaged</c>, <c>EtcdSnapshotDamaged</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
     public async Task<RestoreSource> FetchAsync(RemoteFile database, string folder, CancellationToken cancellationToken)
     {
@@ -51,7 +54,7 @@ internal sealed record RestoreSource(string Id)
             await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
             RestoreSource fetched = found.Sha256 != database.Sha256
-                    ? throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, Id, "it does not have the checksum that it has there")
+                    ? throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, Id, "its checksum does not match the file on the host")
                 : found.Integrity == EtcdSnapshotIntegrity.Invalid
                     ? throw new EtcdClusterException(EtcdError.SurvivorDamaged, Id, found.Findings[^1]) { Subject = Survivor }
                 : this with { File = copy, Content = found };
@@ -68,10 +71,10 @@ internal sealed record RestoreSource(string Id)
         }
     }
 
-    /// <summary>A file's path, or whose data it is.</summary>
+    /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
     public override string ToString() => Survivor is null ? File!.Name : $"the data of {Survivor}";
 
-    // It holds the cluster's secrets: nothing of it stays, however this process ends.
+    // The file contains the cluster's secrets. It is deleted while still open, so that nothing remains even if this process is killed.
     private static FileStream CreateNameless(string path)
     {
         FileStreamOptions options = new()

@@ -3,14 +3,14 @@ using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>What a member's host has of the old cluster and of an interrupted restore.</summary>
+/// <summary>The state of a member's host: the old cluster's data and files, and the record of an interrupted restore.</summary>
 internal sealed record RestoreHost(DataDirectoryState Data, RestoreMark? Mark, MemberState State)
 {
     public bool MayRun => State.IsRunning || (State.Kubelet.IsRunning && State.Found.Contains(State.Paths.Manifest));
 }
 
-/// <summary>How far a restore has come, according to the hosts.</summary>
-/// <param name="Desired">The restored cluster, with a token and an ID of its own. A restore that is resumed keeps them.</param>
+/// <summary>The progress of a restore, according to the hosts.</summary>
+/// <param name="Desired">The topology of the restored cluster, with a new token and cluster ID. A resumed restore keeps both.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, IReadOnlyDictionary<string, RestoreHost> Hosts)
 {
@@ -22,8 +22,10 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
-    /// <summary>The members that still need the new data. As long as the survivor has its old data, that is all of them, because its data
-    /// may have grown since the others got theirs.</summary>
+    /// <summary>
+    /// The members that still need the new data. While the surviving member still has its old data, all members do, because that data may
+    /// have changed since the others were restored from it.
+    /// </summary>
     public EtcdMember[] Open => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members
         : [.. Members.Where(m => !IsRestored(m))];
@@ -33,7 +35,7 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public bool IsRestored(EtcdMember member)
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
-    /// <summary>The record of this restore on a member's host; null if there is none.</summary>
+    /// <summary>Returns the record of this restore on a member's host, or null if there is none.</summary>
     public RestoreMark? MarkOf(EtcdMember member)
         => Hosts.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
 }

@@ -6,17 +6,20 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>What makes a data directory of a snapshot: etcd's own program of the member's image, so that it writes what that etcd
-/// reads.</summary>
-/// <param name="Functions">Shell text with <c>run</c>, which runs a program of the image with <c>$folder</c> as <c>/restore</c>.</param>
-/// <param name="Program">Its first word: etcdutl from etcd 3.5 on, where the image has it, else etcdctl.</param>
-/// <param name="CanRaiseRevision">False for etcd before 3.4.27 and 3.5.10.</param>
+/// <summary>
+/// The tool that builds a data directory from a snapshot. It runs from the member's etcd image, so that the data format matches the
+/// member's etcd version.
+/// </summary>
+/// <param name="Functions">Shell code that defines <c>run</c>, which runs a program from the image with <c>$folder</c> mounted as
+/// <c>/restore</c>.</param>
+/// <param name="Program">The program name: etcdutl if the image has it (etcd 3.5 and later), otherwise etcdctl.</param>
+/// <param name="CanRaiseRevision">Whether the tool supports --bump-revision. False for etcd before 3.4.27 and 3.5.10.</param>
 internal sealed record RestoreTool(string Functions, string Program, bool CanRaiseRevision)
 {
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Has the image pulled, unless it is there, and looks what is in it. Nothing of the member is touched.</summary>
+    /// <summary>Pulls the image if it is missing, and finds the restore tool in it. Does not change the member.</summary>
     /// <exception cref="EtcdHostException"><c>RestoreToolMissing</c>, and those of <see cref="ImagePuller.PullAsync"/>.</exception>
     public static async Task<RestoreTool> FindAsync(
         HostSession session, MemberTarget target, OperationLog log, CancellationToken cancellationToken)
@@ -25,7 +28,7 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanRai
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
         if (ImagePuller.RunnerOf(facts, EtcdImage.For(target.Topology), RestoreMark.Folder(target.Topology)) is not { } functions)
         {
-            throw Missing($"neither {string.Join(", ", ImageTool.Names.Where(name => name != "crictl"))} is there to run it");
+            throw Missing($"the host has none of these tools: {string.Join(", ", ImageTool.Names.Where(name => name != "crictl"))}");
         }
 
         string look = functions + """
@@ -39,7 +42,7 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanRai
             printf '%s\n' "$help" >&2
 
             """.ReplaceLineEndings("\n");
-        RemoteOutput answer = await session.RunAsync("look for etcd's restore", look, QueryTimeout, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync("find etcd's restore tool", look, QueryTimeout, cancellationToken, repeatable: true);
         return answer.ThrowIfFailed().Answer.Value("program") is { } program
             ? new(functions, program, answer.Answer.Value("bump") is not null)
             : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));

@@ -7,14 +7,17 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
-/// <summary>Takes a member off its host, also a half-built one: manifest, etcd's end, the rest. All is moved aside.</summary>
+/// <summary>
+/// Removes a member from its host, even a partly installed one. Removes the manifest first, waits for etcd to exit, and then removes the
+/// other files. Files are moved aside, not deleted.
+/// </summary>
 internal static class MemberRemover
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
-    /// <param name="wait">Time etcd has to end once its manifest is gone.</param>
-    /// <param name="onlyData">True: certificates and kubelet stay, as the member is to start anew.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: its manifest is in its place again, and nothing was moved.</exception>
+    /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
+    /// <param name="onlyData">Whether to keep the certificates and the kubelet configuration, because the member will start again.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back, and nothing else was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
         HostSession session, EtcdTopology topology, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
         bool onlyData = false)
@@ -42,8 +45,8 @@ internal static class MemberRemover
         };
     }
 
-    /// <summary>Takes the manifest out and waits for etcd's end; does nothing where neither is there.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest is in its place again.</exception>
+    /// <summary>Removes the manifest and waits for etcd to exit. Does nothing if there is no manifest and etcd is not running.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
         HostSession session, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
@@ -53,14 +56,14 @@ internal static class MemberRemover
             return [];
         }
 
-        log.Verbose($"{session.HostName}: taking the manifest out and waiting for etcd's end");
+        log.Verbose($"{session.HostName}: removing the manifest and waiting for etcd to exit");
         string script = AsideScript.Functions + AsideScript.Stop(paths.Manifest, state.Etcd, paths.Data, wait, isForGood: true);
-        RemoteOutput answer = await session.ChangeAsync("take the manifest out", script, wait + MoveTimeout, cancellationToken);
+        RemoteOutput answer = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
         if (answer.ExitCode == AsideScript.StillRuns)
         {
             string kubelet = state.Kubelet.IsRunning
-                ? "the kubelet runs"
-                : $"the kubelet is {state.Kubelet.ActiveState} ({state.Kubelet.SubState}), and only it ends a static pod";
+                ? "the kubelet is running"
+                : $"the kubelet is {state.Kubelet.ActiveState} ({state.Kubelet.SubState}), and only the kubelet can stop a static pod";
             (string host, EtcdMember member) = (session.HostName, state.Member);
             throw new EtcdHostException(EtcdError.EtcdStillRuns, host, wait.TotalSeconds, paths.Data, kubelet) { Subject = member };
         }
@@ -68,7 +71,7 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // Once it has begun nothing stops it: a kubelet without its drop-in is to be restarted.
+    // The script ignores signals, because the kubelet must be restarted once its drop-in is removed.
     private static string Rest(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
@@ -103,8 +106,8 @@ internal static class MemberRemover
         return
         [
             .. told.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
-            .. told.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host takes no more backups")),
-            .. told.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "its drop-in is gone")),
+            .. told.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
+            .. told.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
         ];
 
         static EtcdStepResult Result(string action, string target, EtcdChange change, string reason)

@@ -5,8 +5,8 @@ using EtcdHa.Core.Host.BackupTimer;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
-/// <summary>What of a member is on its host.</summary>
-/// <param name="Etcd">The etcds in the member's place.</param>
+/// <summary>The files and processes of a member that exist on its host.</summary>
+/// <param name="Etcd">The etcd processes on the host that belong to this member.</param>
 internal sealed record MemberState(
     EtcdMember Member, RemovalPaths Paths, IReadOnlyList<string> Found, IReadOnlyList<EtcdProcess> Etcd, UnitState Kubelet)
 {

@@ -5,17 +5,20 @@ using EtcdHa.Core.Host.BackupTimer;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
-/// <summary>What a member has on its host.</summary>
+/// <summary>The paths of a member's files on its host.</summary>
 internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, KubeletOptions options)
 {
-    /// <summary>The page's certificates and keys, below the certificates directory; a control plane's own beside them stay.</summary>
+    /// <summary>
+    /// The certificates and keys from the kubeadm guide, relative to the certificates directory. A control plane's other certificates in
+    /// that directory are not removed.
+    /// </summary>
     public static IReadOnlyList<string> CertificateFiles { get; } =
         [.. KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName).SelectMany(n => new[] { n + ".crt", n + ".key" })];
 
     public string Manifest => UnixPath.Join(options.ManifestDirectory, "etcd.yaml");
     public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];
 
-    /// <summary>The argument that tells that the kubelet runs with that configuration.</summary>
+    /// <summary>The argument that shows that the kubelet is running with the member's kubelet configuration.</summary>
     public string KubeletArgument => "--config=" + options.ConfigPath;
 
     public string Certificates => topology.CertificatesDirectory;

@@ -8,27 +8,27 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
-/// <param name="Hosts">What the hosts that could be inspected have of their members.</param>
-/// <param name="LeftOut">The hosts that could not be inspected, or that are refused.</param>
+/// <param name="Hosts">The state of each member whose host could be inspected.</param>
+/// <param name="LeftOut">The hosts that could not be inspected, or that failed a safety check.</param>
 internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnlyList<Failure> LeftOut)
 {
-    /// <summary>What stopping the members means for the cluster; null if none of them runs.</summary>
+    /// <summary>The effect of stopping the members on the quorum, or null if none of them is running.</summary>
     public EtcdQuorumDecision? Effect { get; init; }
 
-    /// <summary>True if members are stopped and the cluster is to keep its quorum.</summary>
+    /// <summary>Whether running members will be stopped while the cluster must keep its quorum.</summary>
     public bool MustKeepQuorum { get; init; }
 
     public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
 
-    /// <summary><see cref="Effect"/> as text; empty if none of the members runs.</summary>
+    /// <summary><see cref="Effect"/> as text. Empty if none of the members is running.</summary>
     public string EffectText => Effect is null ? "" : string.Create(
         CultureInfo.InvariantCulture,
-        $"etcd on {string.Join(", ", Effect.Member)} ends; {Effect.Staying} of {Effect.Voters} serve then, quorum {Effect.Quorum}")
-        + (!Effect.KeepsQuorum ? ": QUORUM IS LOST" : Effect.Reason == EtcdQuorumReason.QuorumIsLost ? "; it is lost already" : "");
+        $"etcd on {string.Join(", ", Effect.Member)} stops; {Effect.Staying} of {Effect.Voters} stay healthy, quorum {Effect.Quorum}")
+        + (!Effect.KeepsQuorum ? ": QUORUM IS LOST" : Effect.Reason == EtcdQuorumReason.QuorumIsLost ? "; quorum is already lost" : "");
 }
 
-/// <summary>Takes members off their hosts. Their files are renamed, not deleted.</summary>
-/// <param name="endsCluster">True if the whole cluster is to be removed.</param>
+/// <summary>Removes members from their hosts. Their files are renamed, not deleted.</summary>
+/// <param name="endsCluster">Whether the whole cluster is being removed.</param>
 internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, bool endsCluster)
     : Procedure<UninstallState>(context)
 {
@@ -76,7 +76,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
             members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
-        // A host that has nothing of its member is only reported as unchanged.
+        // A host on which the member is not installed is only reported as unchanged.
         await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
         if (state.Running.Length == 0)
         {
@@ -88,20 +88,20 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         {
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
 
-            // This topology may not end a cluster that has members it does not know.
+            // If the cluster has members that the topology does not list, the quorum must be kept for them.
             MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
         };
     }
 
     private static EtcdPhaseChange[] ChangesOf(MemberState host) =>
     [
-        // An etcd in a crash loop runs at one observation and not at the next.
+        // Check the manifest too, because an etcd in a crash loop may be down at the moment of the observation.
         .. Change.On(host.IsRunning || host.Found.Contains(host.Paths.Manifest) ? [host.Member] : [], "stop etcd"),
         .. Change.On(
             host.Member,
             $"move aside the manifest, kubeadmcfg.yaml, the certificates in {host.Paths.Certificates} and the data in {host.Paths.Data}",
             $"move aside {string.Join(" and ", host.Paths.Kubelet)}, and restart the kubelet"),
-        .. Change.On(host.HasBackupTimer ? [host.Member] : [], "remove the backup timer; the backups stay"),
+        .. Change.On(host.HasBackupTimer ? [host.Member] : [], "remove the backup timer; existing backups are kept"),
     ];
 
     private Task RequireQuorum(UninstallState state) => state.Effect is { KeepsQuorum: false } && !Context.Settings.MayLoseQuorum
@@ -110,7 +110,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
 
     private async Task<MemberState> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        Context.Events.Progress(member, "Looking");
+        Context.Events.Progress(member, "Inspecting");
         HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
         HostQuery<MemberState> state = MemberState.Query(Topology, member, KubeletOptions.Of(Topology, member));
         HostQuery<HostEtcd> etcd = HostEtcd.Query(Topology, member);

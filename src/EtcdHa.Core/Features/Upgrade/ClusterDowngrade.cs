@@ -5,18 +5,24 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>etcd's own downgrade, which 3.6 and newer have: the cluster works as the minor before and each member makes its data fit for
-/// it, so that members may get that version one after the other. It ends by itself with the last one.</summary>
+/// <summary>
+/// Controls the downgrade feature of etcd 3.6 and later. While it is enabled, the cluster runs at the previous minor version and each
+/// member converts its data, so that the members can be downgraded one at a time. etcd ends the downgrade automatically after the last
+/// member.
+/// </summary>
 internal static class ClusterDowngrade
 {
-    // The leader looks at the cluster's version every 4 s, each member at its data's every 5 s.
+    // The leader checks the cluster version every 4 s, and each member checks its storage version every 5 s.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    // A refusal may be an answer that was lost, and etcd 3.6 says yes to a cancellation that failed.
+    // How long to watch the members' status before trusting etcd's reply. An error may only be a lost response, and etcd 3.6 reports
+    // success for a cancellation that failed.
     private static readonly TimeSpan Doubt = TimeSpan.FromSeconds(5);
 
-    /// <summary>Enables or cancels it, unless that is done, and waits until the members say so. The hosts' locks are held.</summary>
-    /// <param name="target">The version to go back to; null: none.</param>
+    /// <summary>
+    /// Enables or cancels the downgrade if necessary, and waits until the members report the new state. The caller holds the host locks.
+    /// </summary>
+    /// <param name="target">The version to downgrade to, or null to cancel the downgrade.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdDowngradeFailed</c>.</exception>
     public static async Task SetAsync(
         IEtcdClusterClient health, EtcdTopology topology, Version? target, TimeProvider clock, CancellationToken cancellationToken)
@@ -39,11 +45,11 @@ internal static class ClusterDowngrade
             if (refusal is null ? poll.IsExpired : !isDoubtful)
             {
                 string why = string.Join("; ", open.Select(r => r.HasQuorum == true
-                    ? $"{r.Member} has data of etcd {r.StorageVersion}" : $"{r.Member}: {r.Error}").DefaultIfEmpty("no member serves"));
+                    ? $"{r.Member} has storage version {r.StorageVersion}" : $"{r.Member}: {r.Error}").DefaultIfEmpty("no healthy member"));
                 throw refusal ?? new EtcdClusterException(EtcdError.EtcdDowngradeFailed, topology, why) { Subject = topology };
             }
 
-            // A member that cannot be asked may have data of any version.
+            // Enable a downgrade only if all members answer, because an unreachable member's storage version is unknown.
             if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try
@@ -62,7 +68,7 @@ internal static class ClusterDowngrade
         }
     }
 
-    // Members of the older version know of no downgrade.
+    // A member that already runs the older version does not report a downgrade target.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

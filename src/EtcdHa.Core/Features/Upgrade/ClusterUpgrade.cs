@@ -12,49 +12,55 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>A running cluster on its way to another version of etcd: what must hold before a member is touched, and what is seen
-/// afterwards. The members themselves get it by runs of plans, one for each of the <see cref="Hops"/>.</summary>
-/// <param name="view">The cluster now, with all of its hosts.</param>
-/// <param name="desired">Made by <see cref="UpgradePath.Desired"/>.</param>
+/// <summary>
+/// The checks before and after an etcd version change of a running cluster. The members themselves are changed by running one installation
+/// plan for each of the <see cref="Hops"/>.
+/// </summary>
+/// <param name="view">The current state of the cluster, including all hosts.</param>
+/// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
 internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, string stagingPath)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
-    // etcd's leader looks at the members' versions every 4 s.
+    // etcd's leader checks the members' versions every 4 s.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
 
     private readonly Version? _oldest = Oldest(view);
 
-    /// <summary>The topologies on the way, the wanted one last; empty when no member tells its version.</summary>
+    /// <summary>The topologies of the upgrade path, ending with the desired one. Empty if no member reports its version.</summary>
     public IReadOnlyList<EtcdTopology> Hops { get; } =
         Oldest(view) is null ? [] : UpgradePath.Hops(view.Quorum.Topology, desired, [.. Running(view).Select(m => m.Version)]);
 
-    /// <summary>True when etcd may make the data fit for an older minor, from which there is no way back but another update.</summary>
+    /// <summary>Whether etcd may convert the data for an older minor version. Only another upgrade can reverse that.</summary>
     public bool MayDowngrade { get; init; }
 
-    /// <summary>True when etcd has to make the data fit for the wanted version before a member gets it.</summary>
+    /// <summary>Whether etcd must convert the data before a member can run the desired, older version.</summary>
     public bool LowersData => VersionOf(desired)?.Minor < view.DataMinor;
 
-    /// <summary>True when etcd has to do that before the members are brought to one of the <see cref="Hops"/>.</summary>
+    /// <summary>Checks whether etcd must convert the data for an older version before the given hop.</summary>
     public bool LowersDataBefore(EtcdTopology hop) => LowersData && hop == Last;
 
-    /// <summary>True if one of the <see cref="Hops"/> has a newer minor version than some member runs when that hop starts.</summary>
+    /// <summary>Checks whether a hop has a newer minor version than some member runs when that hop starts.</summary>
     public bool RaisesMinor(EtcdTopology hop)
         => VersionOf(hop)?.Minor > (Hops.TakeWhile(earlier => earlier != hop).Select(VersionOf).LastOrDefault() ?? _oldest)?.Minor;
 
-    /// <summary>True on the way from etcd 3.5 to 3.6, which does not start with what clients of etcd 2 left.</summary>
+    /// <summary>Whether the upgrade goes from etcd 3.5 to 3.6, which does not start if the v2 store contains client data.</summary>
     public bool ChecksV2Store => _oldest?.Minor <= EtcdUpgrade.LastWithV2Store
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
-    /// <summary>The topology with which members get the wanted etcd: with the last of them the way back closes.</summary>
+    /// <summary>
+    /// The hop that installs the desired etcd version. A rollback is no longer possible once its last member is upgraded.
+    /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
-    /// <summary>True when the cluster is on its way to an older minor than the wanted one, and must leave that way first.</summary>
+    /// <summary>Whether a downgrade to a minor version below the desired one is in progress, and must be cancelled first.</summary>
     public bool EndsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
-    /// <summary>A member that has the next etcd, or the one that others have, and does not serve: where an update was interrupted just now,
-    /// it is starting still. Null: none.</summary>
+    /// <summary>
+    /// A member that is not healthy but may still be starting after an interrupted upgrade, or null. Its manifest has either the next
+    /// version or the oldest running version.
+    /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.Works(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } has && (has == Next || has == _oldest)
             && view.Hosts[m.Name].IsKubeletRunning);
@@ -62,30 +68,33 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private EtcdTopology Now => view.Quorum.Topology;
     private Version? Next => VersionOf(Hops is [var first, ..] ? first : desired);
 
-    /// <summary>The members that do not run a topology's version of etcd.</summary>
+    /// <summary>Returns the members that do not run the topology's etcd version.</summary>
     public static IReadOnlyList<EtcdMember> Others(ClusterView view, EtcdTopology topology)
     {
         Version? version = VersionOf(topology);
         return [.. Running(view).Where(m => m.Version != version).Select(m => m.Member)];
     }
 
-    /// <summary>Which versions run, each with its members.</summary>
+    /// <summary>Describes the running versions, each with its members.</summary>
     public static string Versions(ClusterView view) => string.Join("; ", Running(view).GroupBy(m => m.Version).OrderBy(g => g.Key)
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
-    /// <summary>True when the way back leads to the newest version that a member has, once this update has begun.</summary>
-    /// <param name="wasBegun">As for <see cref="IsDowngrade"/>.</param>
+    /// <summary>Checks whether this change is a downgrade, so that its rollback leads to the newest version that a member has.</summary>
+    /// <param name="wasBegun">See <see cref="IsDowngrade"/>.</param>
     public bool LeadsDown(bool wasBegun)
         => LowersData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
-    /// <summary>True when members are on their way to an older version.</summary>
-    /// <param name="wasBegun">Whether that was begun at some time. Of an older patch etcd knows nothing, and an older minor it forgets as
-    /// soon as a member leads that has it.</param>
+    /// <summary>Checks whether a downgrade is in progress.</summary>
+    /// <param name="wasBegun">Whether a downgrade was recorded as started. etcd does not track a patch downgrade, and forgets a minor
+    /// downgrade as soon as a downgraded member becomes the leader.</param>
     private static bool IsDowngrade(ClusterView view, bool wasBegun)
         => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
-    /// <summary>The topology with the version that the members had which did not get another one yet; null when none is left.</summary>
-    /// <param name="wasDowngradeBegun">As for <see cref="IsDowngrade"/>.</param>
+    /// <summary>
+    /// Returns the topology to roll back to, with the version of the members that have not been changed yet. Returns null if no such member
+    /// is left.
+    /// </summary>
+    /// <param name="wasDowngradeBegun">See <see cref="IsDowngrade"/>.</param>
     public static EtcdTopology? Before(ClusterView view, bool wasDowngradeBegun)
     {
         EtcdTopology topology = view.Quorum.Topology;
@@ -97,7 +106,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             ? UpgradePath.WithTag(topology, image.Split('@')[0].Split(':')[^1]) : null;
     }
 
-    /// <summary>Looks at every gate; one row each.</summary>
+    /// <summary>Runs all pre-upgrade checks, and returns one row per check.</summary>
     public async Task<IReadOnlyList<EtcdUpdateCheck>> CheckAsync(
         ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
     {
@@ -107,8 +116,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. Evaluate(), .. await OfMembersAsync(health, cancellationToken), OfImages(images), OfDisks(disks)];
     }
 
-    /// <summary>Has every host pull the images of the whole way, those of members that stay old for now, too.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdImageDiffers</c>: a tag means two images.</exception>
+    /// <summary>Pulls the images of all hops on every host, including hosts whose member keeps its version for now.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdImageDiffers</c>: the same tag has different digests on different hosts.</exception>
     public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
     {
         var pulled = new ConcurrentBag<EtcdHostImage>();
@@ -122,7 +131,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             }
         }, cancellationToken);
 
-        // Each program has a digest of its own for the same image.
+        // Compare digests per tool, because different container tools report different digests for the same image.
         foreach (IGrouping<(string Image, string Tool), EtcdHostImage> same in pulled.GroupBy(p => (p.Image, p.Tool)))
         {
             string[] digests = [.. same.Where(p => p.Digest is not null).GroupBy(p => p.Digest)
@@ -134,11 +143,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    /// <summary>The gates that need no more than the view.</summary>
+    /// <summary>Runs the checks that need only the cluster view.</summary>
     public IEnumerable<EtcdUpdateCheck> Evaluate()
     {
-        // An update that was interrupted may have left a member with an etcd that does not run: it gets another one. One that has what the
-        // others run is down for another reason.
+        // An interrupted upgrade may have left a member with an etcd version that does not start. That is only a warning, because this run
+        // replaces the version. A member that has the same version as the others is down for another reason.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.Works(m) && m.Member is not null)
@@ -151,19 +160,19 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .. view.Quorum.Members.Where(m => m.IsLearner).Select(m => $"{m.Name} is a learner"),
         ];
         yield return problems.Length == 0 && left.Length == 0
-                ? Row(EtcdUpdateCheckKind.Health, "all members serve, and no alarm is raised")
+                ? Row(EtcdUpdateCheckKind.Health, "all members are healthy, and no alarm is active")
             : problems.Length == 0
                 ? Row(
                     EtcdUpdateCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
-                    $"It gets etcd {Next} first, and the others follow once it serves.")
+                    $"That member gets etcd {Next} first. The others follow once it is healthy.")
             : Row(
                 EtcdUpdateCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
-                "Mend the cluster first: see Get-EtcdQuorum and Test-EtcdClusterHealth.");
+                "Repair the cluster first. Run Get-EtcdQuorum and Test-EtcdClusterHealth for details.");
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(
-                EtcdUpdateCheckKind.Way, _oldest is null ? "no member tells its version" : $"{desired.ImageTag} names no version",
-                EtcdCheckSeverity.Error, "Name a version, such as 3.5.30, and see Test-EtcdClusterHealth.");
+                EtcdUpdateCheckKind.Way, _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
+                EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
             yield break;
         }
 
@@ -172,27 +181,27 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return RollbackRemedy(version) is { } remedy
             ? Row(
-                EtcdUpdateCheckKind.Way, $"all members run etcd {_oldest} or newer, and {version} does not start with their data",
+                EtcdUpdateCheckKind.Way, $"all members run etcd {_oldest} or newer, and {version} cannot start with their data",
                 EtcdCheckSeverity.Error, remedy)
             : Row(
                 EtcdUpdateCheckKind.Way, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return OfArguments();
         string[] advisories = [.. EtcdAdvisories.AllOf(version)];
-        yield return advisories.Length == 0 ? Row(EtcdUpdateCheckKind.Advisory, $"nothing is known against etcd {version}")
-            : Row(EtcdUpdateCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch.");
+        yield return advisories.Length == 0 ? Row(EtcdUpdateCheckKind.Advisory, $"no known issues in etcd {version}")
+            : Row(EtcdUpdateCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
         if (version > _oldest)
         {
             yield return Row(
                 EtcdUpdateCheckKind.WayBack,
                 version.Minor == _oldest.Minor
-                    ? $"at any time, as every etcd {version.ToString(2)} starts with the data: Update-EtcdCluster -EtcdVersion {_oldest}"
-                    : "Undo-EtcdUpdate, as long as one member is old (-HoldLast keeps one so); afterwards "
-                        + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "only a snapshot"),
+                    ? $"at any time, because every etcd {version.ToString(2)} can read the data: Update-EtcdCluster -EtcdVersion {_oldest}"
+                    : "Undo-EtcdUpdate, while a member still has the old version (see -HoldLast); afterwards "
+                        + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "only a snapshot restore"),
                 EtcdCheckSeverity.Information);
         }
     }
 
-    /// <summary>The way in words: <c>from etcd 3.5.16 to 3.5.32, then 3.6.11</c>.</summary>
+    /// <summary>The upgrade path as text: <c>from etcd 3.5.16 to 3.5.32, then 3.6.11</c>.</summary>
     public string Description
     {
         get
@@ -206,9 +215,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
     private IEnumerable<(EtcdTopology Hop, EtcdTopology Before)> Steps => Hops.Zip(Hops.Prepend(Now));
 
-    /// <summary>Waits until the cluster as a whole works as the new version, which etcd decides when no member is old, and until its own
-    /// downgrade has ended.</summary>
-    /// <returns>False when it did not within 30 s, or no member told it.</returns>
+    /// <summary>
+    /// Waits until the cluster version matches the new version and no downgrade is in progress. etcd raises the cluster version once all
+    /// members are upgraded.
+    /// </summary>
+    /// <returns>False if that did not happen within 30 s, or if no member reported the cluster version.</returns>
     public static async Task<bool> FollowsAsync(
         IEtcdClusterClient health, EtcdTopology topology, TimeProvider clock, CancellationToken cancellationToken)
     {
@@ -222,17 +233,17 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    // What a member's host is to run, whether it does or not.
+    // Returns the version in the member's manifest, whether or not etcd is running.
     private static Version? Installed(ClusterView view, EtcdMember member)
         => view.Hosts.GetValueOrDefault(member.Name)?.Manifest is { } manifest ? RestartRule.VersionOf(manifest) : null;
 
-    // Also those of an etcd that does not run, as an update that was interrupted left it.
+    // Includes the versions in the manifests, because an interrupted upgrade may have left a member that is not running.
     private static IEnumerable<Version> All(ClusterView view) => Running(view).Select(m => m.Version)
         .Concat(view.Quorum.Topology.Members.Select(m => Installed(view, m)).OfType<Version>());
 
     private static Version? Oldest(ClusterView view) => Running(view).Select(m => m.Version).Min();
 
-    /// <summary>The etcd of a topology; null when its image names none.</summary>
+    /// <summary>Returns the topology's etcd version, or null if its image tag contains no version.</summary>
     public static Version? VersionOf(EtcdTopology topology) => EtcdImage.VersionOf(EtcdImage.TagOf(topology));
 
     private static int? DowngradeMinor(ClusterView view)
@@ -243,7 +254,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(m => (m.Member!, Version: m.Health?.Version is { } text ? EtcdImage.VersionOf(text) : null))
             .Where(m => m.Version is not null).Select(m => (m.Item1, m.Version!));
 
-    // What to do about a version that does not start with the data; null: nothing is left to do.
+    // Returns advice for a version that cannot start with the current data, or null if nothing blocks the change.
     private string? RollbackRemedy(Version version)
     {
         if (!LowersData)
@@ -251,19 +262,19 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             return null;
         }
 
-        const string Snapshot = "Older data comes back from a snapshot only.";
+        const string Snapshot = "The data from before the upgrade can only be restored from a snapshot.";
         IReadOnlyList<Version> way = EtcdUpgrade.Rollback(Running(view).Max(m => m.Version)!, version);
         Version[] able = [.. way.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
         return able.Length < way.Count
-                ? "Only etcd 3.6 and newer make their data fit for the minor before. "
-                    + (able.Length > 0 ? $"Update-EtcdCluster -Downgrade leads to {string.Join(", then ", able.AsEnumerable())}. " : "")
+                ? "Only etcd 3.6 and newer can convert their data for the previous minor version. "
+                    + (able.Length > 0 ? $"Update-EtcdCluster -Downgrade can reach {string.Join(", then ", able.AsEnumerable())}. " : "")
                     + Snapshot
-            : way.Count > 1 ? $"Go back one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", way)}."
+            : way.Count > 1 ? $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", way)}."
             : MayDowngrade ? null
-            : "With -Downgrade etcd makes the data fit for it first. " + Snapshot;
+            : "Use -Downgrade to have etcd convert the data for that version first. " + Snapshot;
     }
 
-    // What only the members can say.
+    // Runs the checks that need a request to etcd.
     private async Task<IReadOnlyList<EtcdUpdateCheck>> OfMembersAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
@@ -277,10 +288,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         {
             rows.Add(await QueryAsync(EtcdUpdateCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
                 ? Row(
-                    EtcdUpdateCheckKind.Authentication, "users must log in, and etcd 3.4 and 3.5 do not work together so",
+                    EtcdUpdateCheckKind.Authentication, "authentication is enabled, which a mix of etcd 3.4 and 3.5 does not support",
                     EtcdCheckSeverity.Error,
                     "Run etcdctl auth disable first, and etcdctl auth enable once all members have the new version.")
-                : Row(EtcdUpdateCheckKind.Authentication, "nobody must log in")));
+                : Row(EtcdUpdateCheckKind.Authentication, "authentication is disabled")));
         }
 
         if (LowersData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
@@ -288,7 +299,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(EtcdUpdateCheckKind.Way, VersionChange.ValidateDowngrade(target), _ => Row(
                 EtcdUpdateCheckKind.WayBack,
-                $"Undo-EtcdUpdate, as long as one member is not at {target} (-HoldLast keeps one so); afterwards another update",
+                $"Undo-EtcdUpdate, while a member is not yet at {target} (see -HoldLast); afterwards a new upgrade",
                 EtcdCheckSeverity.Information)));
         }
 
@@ -326,14 +337,14 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             return Row(EtcdUpdateCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
         }
 
-        return renamed.Length == 0 ? Row(EtcdUpdateCheckKind.Arguments, "the new etcd knows all of them")
+        return renamed.Length == 0 ? Row(EtcdUpdateCheckKind.Arguments, "the new etcd supports all extra arguments")
             : Row(EtcdUpdateCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
     }
 
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
         => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
-    // The images that a host has still to pull.
+    // Returns the images that a host still has to pull. A single empty string means that the host is unreachable.
     private async Task<string[]> LackingAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
         if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)
@@ -363,7 +374,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return silent.Length > 0
                 ? Row(
                     EtcdUpdateCheckKind.Image, $"{string.Join(", ", silent)} cannot be reached by SSH", EtcdCheckSeverity.Error,
-                    "Test-EtcdHost tells why.")
+                    "Run Test-EtcdHost to find the cause.")
             : hosts.Length == 0
                 ? Row(EtcdUpdateCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()))
             : Row(EtcdUpdateCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
@@ -381,11 +392,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     {
         (EtcdMember Member, CheckResult Result)[] found =
         [
-            .. Now.Members.Zip(disks.Select(d => d ?? [CheckResult.Unknown(EtcdHostCheckKind.DiskSpace, "how much is free")]))
+            .. Now.Members.Zip(disks.Select(d => d ?? [CheckResult.Unknown(EtcdHostCheckKind.DiskSpace, "how much disk space is free")]))
                 .SelectMany(d => d.Second, (d, result) => (d.First, result))
                 .Where(d => d.result.Severity > EtcdCheckSeverity.Information),
         ];
-        return found.Length == 0 ? Row(EtcdUpdateCheckKind.DiskSpace, "all hosts have enough")
+        return found.Length == 0 ? Row(EtcdUpdateCheckKind.DiskSpace, "all hosts have enough free space")
             : Row(
                 EtcdUpdateCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
                 found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy);

@@ -3,14 +3,18 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>The way of a running cluster to another version, as the topologies it has one after the other. The next one is begun when all
-/// members have the one before. Pure.</summary>
+/// <summary>
+/// Computes the upgrade path of a running cluster as a sequence of topologies, called hops. A hop starts only after all members have
+/// completed the previous hop. Has no side effects.
+/// </summary>
 internal static partial class UpgradePath
 {
-    /// <summary>The topology with another etcd, and another Kubernetes version that shapes its manifest.</summary>
-    /// <param name="etcd">A version, whose image tag is made like the one that the topology has, or a whole tag; null: what kubeadm has for
-    /// the Kubernetes version.</param>
-    /// <param name="kubernetes">Null: as it is.</param>
+    /// <summary>
+    /// Returns the topology with the desired etcd version and Kubernetes version. The Kubernetes version determines the manifest format.
+    /// </summary>
+    /// <param name="etcd">A full image tag, or a version that is formatted like the topology's current tag. Null selects kubeadm's default
+    /// for the Kubernetes version.</param>
+    /// <param name="kubernetes">The Kubernetes version, or null to keep the current one.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static EtcdTopology Desired(EtcdTopology now, string? etcd, string? kubernetes)
     {
@@ -21,9 +25,9 @@ internal static partial class UpgradePath
         return WithTag(shaped, etcd is null ? EtcdImage.TagOf(shaped with { ImageTag = null }) : TagLike(now, etcd));
     }
 
-    /// <param name="desired">Made by <see cref="Desired"/>.</param>
+    /// <param name="desired">The desired topology, from <see cref="Desired"/>.</param>
     /// <param name="running">The versions that members run.</param>
-    /// <returns>At least one: the topology as it is to be in the end.</returns>
+    /// <returns>At least one topology. The last one is the final state.</returns>
     public static IReadOnlyList<EtcdTopology> Hops(EtcdTopology now, EtcdTopology desired, params IReadOnlyList<Version> running)
     {
         string last = EtcdImage.TagOf(desired);
@@ -32,13 +36,13 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // First etcd's version, then the manifest's shape; where the old shape does not do for an etcd, before that one. On a way back, or
-        // one that was interrupted, members have that etcd already: then with it.
+        // Change the etcd version first and the manifest format last. If an etcd version needs the new format, change the format in a hop
+        // before it. In a rollback or a resumed upgrade, members already run that version, so change both in one hop.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // No member goes back to a patch that others still need.
+            // If a member already runs a newer patch of this minor version, use that patch, so that no member is downgraded on the way.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {
@@ -58,7 +62,7 @@ internal static partial class UpgradePath
     private static EtcdTopology Shaped(EtcdTopology at, EtcdTopology desired)
         => WithTag(at with { KubernetesVersion = desired.KubernetesVersion }, EtcdImage.TagOf(at));
 
-    /// <summary>The topology with another image tag, taken literally.</summary>
+    /// <summary>Returns the topology with the given image tag, which is used exactly as written.</summary>
     public static EtcdTopology WithTag(EtcdTopology topology, string tag)
     {
         KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(topology.KubernetesVersion), tag);
@@ -70,7 +74,8 @@ internal static partial class UpgradePath
         });
     }
 
-    // kubeadm's tags end with a number of their own, 3.5.30-0, and those of others may begin with a v, or have none in their registry.
+    // Formats a version like the current tag. kubeadm's tags end with a build number, as in 3.5.30-0. Other registries may use a "v" prefix
+    // or no build number.
     private static string TagLike(EtcdTopology now, string etcd)
     {
         string tag = EtcdImage.TagOf(now);

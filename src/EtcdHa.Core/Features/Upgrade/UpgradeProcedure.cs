@@ -9,21 +9,22 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>What the operator asked of an upgrade. With neither version, it is the rollback of an unfinished upgrade.</summary>
+/// <summary>The operator's options for an upgrade. If both versions are null, an unfinished upgrade is rolled back.</summary>
 internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVersion, EtcdPlanSettings Install)
 {
-    /// <summary>True leaves one member at its version, so that a rollback stays possible.</summary>
+    /// <summary>Whether to leave one member at its current version, so that a rollback stays possible.</summary>
     public bool HoldLast { get; init; }
 
-    /// <summary>True allows etcd's downgrade to the previous minor version.</summary>
+    /// <summary>Whether to allow a downgrade to the previous minor version.</summary>
     public bool MayDowngrade { get; init; }
 }
 
 /// <param name="Held">The member that keeps its version; null if none does.</param>
-/// <param name="FirstPlan">The install's plan for the first version; null if etcd's downgrade must be changed before there is one.</param>
+/// <param name="FirstPlan">The installation plan for the first hop, or null if a downgrade must be enabled or cancelled before it can be
+/// planned.</param>
 internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
 {
-    /// <summary>True if the cluster has the desired version, and no earlier run has left anything to finish.</summary>
+    /// <summary>Whether the cluster has the desired version and no earlier run has left unfinished work.</summary>
     public bool IsUpToDate { get; init; }
 
     public bool IsHeldAt(EtcdTopology hop) => Held is not null && hop == Upgrade.Last;
@@ -48,7 +49,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             $"Update-EtcdCluster -EtcdVersion {ClusterUpgrade.VersionOf(upgrade.Last)}{(request.MayDowngrade ? " -Downgrade" : "")}";
         Phase[] change =
         [
-            new("record-upgrade", "Record the upgrade on the hosts, so that other commands know about it")
+            new("record-upgrade", "Record the upgrade on the hosts, so that other commands detect it")
             {
                 Pending = Change.On(Topology.Members, "record the unfinished upgrade"),
                 Apply = token => RecordAsync(upgrade, finish, token),
@@ -61,7 +62,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             .. upgrade.Hops.TakeWhile((_, i) => i == 0 || !state.IsHeldAt(upgrade.Hops[i - 1])).SelectMany(hop => PhasesOf(state, hop)),
         ];
         string held = state.Held is null ? "" : $"; {state.Held} keeps its version";
-        return new($"Bring the members of {Topology} {upgrade.Description}{held}",
+        return new($"Change the members of {Topology} {upgrade.Description}{held}",
         [
             new("pull-images", "Pull the images on every host, and verify that their digests match")
             {
@@ -71,7 +72,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             },
             InstallPhase.Preflight(Context, Install(state, upgrade.Hops[0]), anyData: false).When(state.FirstPlan is not { IsEmpty: true }),
 
-            // An upgrade that was refused or put back has left nothing unfinished.
+            // Delete the record after a failure if all members have the same version: a refused or reverted upgrade is not unfinished.
             .. change.Select(phase => phase with { OnFailure = EndRecordIfOneVersionAsync }),
             new("finish", "Compare the members' data, if all have the same version")
             {
@@ -89,14 +90,14 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         var poll = new Poll(Context.Clock, Context.Settings.HealthTimeout, TimeSpan.FromSeconds(1));
         while (upgrade.Starting is { } starting && !poll.IsExpired)
         {
-            Context.Events.Progress(starting, "Waiting until it serves");
+            Context.Events.Progress(starting, "Waiting for the member to become healthy");
             await poll.PauseAsync(cancellationToken);
             upgrade = UpgradeOf(view = await ObserveClusterAsync(cancellationToken));
         }
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
-        // Holding the leader saves a leadership transfer. The choice must not follow the leader after it was confirmed.
+        // Holding back the leader saves a leadership transfer. Once the plan is confirmed, keep that member even if the leader changes.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.Others(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         var state = new UpgradeState(upgrade, view, _held, null);
@@ -168,7 +169,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return (await ObserveClusterAsync(cancellationToken), desired);
         }
 
-        // Only the hosts of all members can show whether a rollback is possible.
+        // Connect to every host, because all of them are needed to decide whether a rollback is possible.
         await Task.WhenAll(Topology.Members.Select(m => Context.Hosts.OpenAsync(m, cancellationToken)));
         ClusterView view = await ObserveClusterAsync(cancellationToken);
         return ClusterUpgrade.Before(view, Context.Staging.IsDowngrading) is { } before ? (view, before)
@@ -193,7 +194,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
     }
 
-    // The confirmed plan is about another version of etcd, and about nothing else on the hosts.
+    // The operator confirmed only a version change, so refuse a plan that would change anything else on the hosts.
     private Task RequireOnlyEtcdChanges(EtcdPlan? plan)
     {
         string others = string.Join("; ", (plan?.Steps ?? []).Where(s => s.HostName is not null
@@ -201,9 +202,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             && !s.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)));
         if (others.Length > 0)
         {
-            const string Remedy = "Record what the cluster was built with in the topology (caKeyHost, kubelet), or run "
-                + "Install-EtcdCluster first, which shows each of these changes and asks.";
-            string finding = $"the hosts differ in more than etcd: {others}";
+            const string Remedy = "Add the settings that the cluster was built with (caKeyHost, kubelet) to the topology, or run "
+                + "Install-EtcdCluster first, which shows these changes and asks for confirmation.";
+            string finding = $"the hosts need changes other than the etcd version: {others}";
             throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
 
@@ -215,7 +216,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     private Task RecordAsync(ClusterUpgrade upgrade, string finishCommand, CancellationToken cancellationToken)
     {
-        // Undo-EtcdUpdate needs the direction, which etcd forgets.
+        // Record whether this is a downgrade, because Undo-EtcdUpdate needs to know and etcd does not remember it.
         Context.Staging.IsDowngrading = upgrade.LeadsDown(Context.Staging.IsDowngrading);
         return OperationRecord.BeginAsync(Context.Hosts, OperationKind.Upgrade, finishCommand, cancellationToken);
     }
@@ -236,8 +237,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (target is not null)
         {
             Context.Events.Warning(
-                $"The cluster works as etcd {target.ToString(2)} from now on. Until the last member has it, Undo-EtcdUpdate takes that "
-                    + "back.");
+                $"The cluster version is now {target.ToString(2)}. Undo-EtcdUpdate can cancel the downgrade until the last member "
+                + "is downgraded.");
         }
     }
 
@@ -254,14 +255,14 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             // No member was changed.
             await SetDowngradeAsync(null, cancellationToken);
-            Context.Events.Warning("etcd's downgrade is cancelled again.");
+            Context.Events.Warning("The etcd downgrade was cancelled.");
             throw;
         }
 
         if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
         {
             Context.Events.Warning(
-                $"All members run the image {hop.ImageTag}, and the cluster does not work as that version yet: see Get-EtcdQuorum.");
+                $"All members run the image {hop.ImageTag}, but the cluster version does not match yet. Run Get-EtcdQuorum for details.");
             isDone = hop == upgrade.Hops[^1];
         }
 
@@ -271,11 +272,11 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.EtcdUpdatePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // A downgrade that was given up is over once all members have the same version again.
+        // A cancelled downgrade is over once all members have the same version again.
         Context.Staging.IsDowngrading &= upgrade.LowersData || isHeld;
     }
 
-    // Returns false if a host failed, which was reported.
+    // Returns false if a host failed. The failure has already been reported.
     private async Task<bool> InstallAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
     {
         EtcdRun? run = await InstallPhase.RunAsync(
@@ -286,7 +287,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return false;
         }
 
-        // Failed means that no host was changed.
+        // The outcome Failed means that no host was changed.
         if (run.Outcome != EtcdRunOutcome.Failed)
         {
             CaKeyPlacement.Record(run.Topology, run.StagingPath, Context.Events.Warning);
@@ -304,8 +305,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (state.Held is { } held)
         {
             Context.Events.Warning(
-                $"{held} keeps its version: Undo-EtcdUpdate brings the others back, and the same command without -HoldLast ends the "
-                    + "update.");
+                $"{held} keeps its version. Run Undo-EtcdUpdate to roll back the other members, or run the same command without "
+                + "-HoldLast to finish the upgrade.");
             return;
         }
 

@@ -6,17 +6,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>
-/// The script by which a host saves its etcd's data without a workstation. The leader's host takes the backup and records that in etcd.
-/// The other hosts take one if the current leader has no recent record, or if there is no leader.
-/// The script uses etcdctl of the container that runs, as hosts have none, and etcd's own client certificate. A backup is there whole or
-/// not at all, and each run leaves a status.
+/// The script with which a host backs up etcd without a workstation. The leader's host takes the backup and records it in etcd. The other
+/// hosts take a backup if the current leader has no recent record, or if there is no leader. The script uses etcdctl from the running
+/// container, because hosts have none, and etcd's own client certificate. A backup file is either complete or absent, and each run writes a
+/// status.
 /// </summary>
 internal static class BackupScript
 {
-    /// <summary>Where the backups are, each <c>CLUSTER-TIME-rREVISION.db</c>. Hosts may share it.</summary>
+    /// <summary>The folder of the backups, which are named <c>CLUSTER-TIME-rREVISION.db</c>. Several hosts may share the folder.</summary>
     public const string Folder = "/var/lib/etcdha/backups";
 
-    /// <summary>What the host's last run said.</summary>
+    /// <summary>The file that holds the result of the host's last run.</summary>
     public const string StatusPath = "/var/lib/etcdha/backup.status";
 
     /// <summary>With this argument the script changes nothing, and exits with 0 only on the leader's host.</summary>
@@ -28,7 +28,7 @@ internal static class BackupScript
     // The leader's next backup may be late by its random delay (a twelfth of the interval) and by systemd's accuracy (a minute).
     private const double MaxAgeInIntervals = 1.25;
 
-    // How much of a disk stays free beside a database that may still grow.
+    // The disk space, in bytes, that must stay free after a backup, because the database may still grow.
     private const long Reserve = 256L << 20;
 
     public static string For(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule) => string.Create(

@@ -5,13 +5,13 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 
-/// <summary>The systemd units that run <see cref="BackupScript"/>, as files and as shell text that starts and removes them.</summary>
+/// <summary>The systemd units that run <see cref="BackupScript"/>, and the shell commands that start and remove them.</summary>
 internal static class BackupUnits
 {
     public const string Service = "etcdha-backup.service";
     public const string Timer = "etcdha-backup.timer";
 
-    /// <summary>The setting of the timer's file that tells how many seconds lie between two runs; systemd passes over it.</summary>
+    /// <summary>The setting in the timer file that records the backup interval in seconds. systemd ignores it.</summary>
     public const string IntervalSetting = "IntervalSec";
 
     public const string TimerPath = UnitDirectory + "/" + Timer;
@@ -19,10 +19,10 @@ internal static class BackupUnits
     private const string UnitDirectory = "/etc/systemd/system";
     private const string ScriptDirectory = "/var/lib/etcdha";
 
-    /// <summary>All that is placed on a host; its backups are not among it.</summary>
+    /// <summary>The files that are installed on a host. The backups are not included.</summary>
     public static IReadOnlyList<string> Paths { get; } = [TimerPath, $"{UnitDirectory}/{Service}", ScriptPath];
 
-    /// <summary>Reads the units anew and starts the timer, also after a restart of the host.</summary>
+    /// <summary>The commands that reload the units, enable the timer at boot, and start it.</summary>
     public const string Enable = $"""
         systemctl daemon-reload
         systemctl enable --quiet -- {Timer}
@@ -30,22 +30,24 @@ internal static class BackupUnits
 
         """;
 
-    /// <summary>Ends a backup that is being taken; prints <c>ended|yes</c> when there was one.</summary>
+    /// <summary>The command that stops a running backup. Prints <c>ended|yes</c> if a backup was running.</summary>
     public const string End = $"""
         if systemctl show -p ActiveState -- {Service} | grep -q =activating; then systemctl stop -- {Service}; echo 'ended|yes'; fi
 
         """;
 
-    /// <summary>Takes a backup and waits for it. What came of it the host's status tells.</summary>
+    /// <summary>The command that takes a backup and waits for it. The result is in the host's status file.</summary>
     public const string Run = $"systemctl start -- {Service} || :\n";
 
-    /// <summary>As <see cref="Run"/>, but only on the leader's host; prints <c>ran|yes</c> there.</summary>
+    /// <summary>The command that does <see cref="Run"/> only on the leader's host, and prints <c>ran|yes</c> there.</summary>
     public const string RunOnLeader = $"if /bin/sh {ScriptPath} {BackupScript.LeaderTest}; then\n{Run}echo 'ran|yes'\nfi\n";
 
-    /// <summary>Begins a backup, and does not wait for it.</summary>
+    /// <summary>The command that starts a backup without waiting for it.</summary>
     public const string Start = $"systemctl start --no-block -- {Service}\n";
 
-    /// <summary>Stops the timer and removes what was placed; prints a line <c>removed|path</c> each. The backups stay.</summary>
+    /// <summary>
+    /// The commands that stop the timer and remove the installed files, printing <c>removed|path</c> for each. The backups are kept.
+    /// </summary>
     public static string Remove { get; } = $$"""
         if [ -e {{TimerPath}} ]; then systemctl disable --quiet --now -- {{Timer}}; fi
         for file in {{PosixShell.Join(Paths)}}; do
@@ -57,7 +59,9 @@ internal static class BackupUnits
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>The script and the unit files of a member's host. The members' turns are spread evenly over the interval.</summary>
+    /// <summary>
+    /// Returns the steps that install the script and unit files. The members' start times are spread evenly over the interval.
+    /// </summary>
     public static IReadOnlyList<HostStep> Steps(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         TimeSpan interval = schedule.Interval;
@@ -98,8 +102,8 @@ internal static class BackupUnits
         ];
     }
 
-    /// <summary>The times of a day as systemd's <c>OnCalendar</c> has them.</summary>
-    /// <param name="turn">The first of them, less than the interval.</param>
+    /// <summary>Returns the daily start times in systemd's <c>OnCalendar</c> syntax.</summary>
+    /// <param name="turn">The first start time of the day; less than the interval.</param>
     internal static string Calendar(TimeSpan interval, TimeSpan turn)
     {
         return interval < TimeSpan.FromHours(1)

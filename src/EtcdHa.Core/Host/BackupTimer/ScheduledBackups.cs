@@ -5,22 +5,22 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 
-/// <summary>A backup that a host took by itself.</summary>
+/// <summary>A backup that a host's timer took.</summary>
 /// <param name="ClusterId">The cluster's ID in lower-case hex.</param>
-/// <param name="Time">By the host's clock, which may have been wrong.</param>
-/// <param name="Revision">Tells which of a cluster's backups has the latest data.</param>
+/// <param name="Time">The time of the backup by the host's clock, which may have been wrong.</param>
+/// <param name="Revision">The etcd revision, which identifies the backup with a cluster's latest data.</param>
 internal sealed record ScheduledBackup(string Path, string ClusterId, DateTimeOffset Time, long Revision);
 
-/// <summary>What a host tells of the backups it takes by itself.</summary>
-/// <param name="IsOn">True when its timer runs, and will after a restart.</param>
-/// <param name="HasFailed">True when the last run did.</param>
-/// <param name="Words">What the last run said; null: there was none.</param>
+/// <summary>The state of the scheduled backups on a host.</summary>
+/// <param name="IsOn">Whether the timer is active and enabled at boot.</param>
+/// <param name="HasFailed">Whether the last run failed.</param>
+/// <param name="Words">The status message of the last run; null if there was no run.</param>
 internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words, IReadOnlyList<ScheduledBackup> Backups)
 {
-    // As BackupScript names a backup and its time.
+    // The time format in the file names that BackupScript writes.
     private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
 
-    /// <summary>Prints what <see cref="ReadSettings"/> reads.</summary>
+    /// <summary>The script whose output <see cref="ReadSettings"/> parses.</summary>
     public static readonly string SettingsScript = $$"""
         tell() { printf 'backup-%s|%s\n' "$1" "$2"; }
         if [ -f {{BackupUnits.TimerPath}} ]; then
@@ -39,10 +39,10 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
         for file in {{BackupScript.Folder}}/*.db; do [ ! -f "$file" ] || tell file "$file"; done
         """.ReplaceLineEndings("\n");
 
-    /// <summary>The cluster whose data the host has now; null: it has none.</summary>
+    /// <summary>The cluster ID in the host's current data; null if the host has no data.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>True when systemd goes by the files as they are.</summary>
+    /// <summary>Whether systemd has loaded the current unit files.</summary>
     public bool IsLoaded { get; init; }
 
     public TimeSpan? Interval { get; init; }
@@ -63,7 +63,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
         };
     }
 
-    /// <summary>The schedule in a host's timer and script; null if they are missing or hold no valid one.</summary>
+    /// <summary>Returns the schedule from a host's timer and script; null if the files are missing or the schedule is invalid.</summary>
     public static EtcdBackupScheduleSettings? ReadSettings(HostAnswer answer)
         => (Number(answer, "backup-interval"), Number(answer, "backup-keep")) is ({ } seconds, { } keep)
             && new EtcdBackupScheduleSettings { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep } is var schedule
@@ -81,7 +81,7 @@ internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words
         return new(
             timer is { ActiveState: "active", UnitFileState: "enabled" },
             hasFailed,
-            hasFailed && !hasSaidWhy ? "its last run failed: journalctl -u etcdha-backup tells why" : answer.Value("backup-reason"),
+            hasFailed && !hasSaidWhy ? "the last backup failed; see journalctl -u etcdha-backup" : answer.Value("backup-reason"),
             [.. answer.Values("backup-file").Select(Backup).OfType<ScheduledBackup>()])
         {
             IsLoaded = answer.Value("backup-stale-units") == "0",

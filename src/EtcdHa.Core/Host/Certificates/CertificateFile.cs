@@ -4,14 +4,16 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Certificates;
 
-/// <summary>A certificate on a host, with the files that belong to it.</summary>
-/// <param name="Name">What it is for, as kubeadm names it.</param>
-/// <param name="KeyPath">Its key; null: of a CA, which need not be there.</param>
-/// <param name="CaPath">The CA's file it is used with; null: it is that.</param>
+/// <summary>The paths of a certificate, its key and its CA on a host.</summary>
+/// <param name="Name">kubeadm's base name for the certificate.</param>
+/// <param name="KeyPath">The key file; null for a CA, whose key does not have to be on the host.</param>
+/// <param name="CaPath">The CA file that the certificate is used with; null if the certificate is itself a CA.</param>
 internal sealed record CertificateFile(string Name, string Path, string? KeyPath, string? CaPath)
 {
-    /// <summary>A member's, as its etcd was told: flags that are not given mean the page's places.</summary>
-    /// <param name="flags">What its etcd runs with; null: none runs.</param>
+    /// <summary>
+    /// Returns a member's certificate files according to its etcd flags. Unset flags default to the paths in the kubeadm guide.
+    /// </summary>
+    /// <param name="flags">The flags of the member's etcd; null if etcd is not running.</param>
     public static IReadOnlyList<CertificateFile> OfMember(string directory, EtcdCommandLine? flags)
     {
         string authority = flags?["trusted-ca-file"] ?? Place(directory, KubeadmCertificates.CaName, ".crt");
@@ -31,8 +33,8 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
             => new(name, certificate ?? Place(directory, name, ".crt"), key ?? Place(directory, name, ".key"), ca);
     }
 
-    /// <summary>Those an API server uses for etcd.</summary>
-    /// <param name="manifest">What its manifest says of them; null: nothing.</param>
+    /// <summary>Returns the certificate files that an API server uses for etcd.</summary>
+    /// <param name="manifest">The API server's manifest; null to use the default paths.</param>
     public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
         const string Client = KubeadmCertificates.ApiServerClientName;

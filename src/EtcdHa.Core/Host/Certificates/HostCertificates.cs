@@ -7,14 +7,16 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Certificates;
 
-/// <summary>The certificates of etcd on a host, of a member or of an API server. Needs neither etcd nor a quorum, and of private keys the
-/// host tells the public half alone.</summary>
+/// <summary>
+/// Inspects the etcd certificates of a member or an API server on its host. Needs neither a running etcd nor a quorum. Private keys stay on
+/// the host; only their public keys are read.
+/// </summary>
 internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertificate place)
 {
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
 
-    // A file may hold a key, too: blocks with one are cut out before anything leaves the host.
+    // A certificate file may also contain a private key. Key blocks are removed before any content leaves the host.
     private const string Function = """
         blocks() {
             printf 'blocks|%s\n' "$({
@@ -24,14 +26,14 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
         """;
 
-    // From which address the host reaches another.
+    // Prints the source address that the host uses to reach another address.
     private const string SourceFunction = """
         source_to() { ip -o route get "$1" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/source|\1/p'; }
 
         """;
 
-    /// <summary>What all certificates of a host have in common.</summary>
-    /// <param name="member">Null: a host of the control plane.</param>
+    /// <summary>Returns a result template with the fields that all certificates of a host share.</summary>
+    /// <param name="member">The member; null for a control plane host.</param>
     public static EtcdFoundCertificate PlaceOf(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
         Topology = topology,
@@ -42,7 +44,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         Path = "",
     };
 
-    /// <summary>The page's files of a member, or those its etcd was told to use.</summary>
+    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at the paths in the kubeadm guide.</summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
@@ -65,7 +67,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         };
     }
 
-    /// <summary>Those of an API server, by its manifest or else in the control plane's certificates directory.</summary>
+    /// <summary>
+    /// Inspects an API server's etcd certificates at the paths in its manifest, or else in the control plane's certificates directory.
+    /// </summary>
     public async Task<IReadOnlyList<EtcdFoundCertificate>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
         => (await ObserveAsync(
             session,
@@ -74,7 +78,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // One round trip where the files are in kubeadm's places, which the host tells with them; a second one where they are not.
+    // The first round trip reads kubeadm's default paths and the configured paths' names. A second one is needed only if they differ.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
@@ -113,7 +117,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             string? key = file.KeyPath is null ? null : keys.Dequeue();
             PathState found = answer.State.Paths[file.Path];
             rows.Add(found.Kind == PathKind.Absent
-                ? row with { Findings = [new(EtcdCertificateState.Missing, "not there")] }
+                ? row with { Findings = [new(EtcdCertificateState.Missing, "missing")] }
                 : WithFiles(
                     review.Of(row, texts[file.Path], file.CaPath is { } ca ? texts[ca] : null, profileOf(file.Name)),
                     file, answer.State.Paths, texts[file.Path], key));
@@ -122,14 +126,15 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
     }
 
-    /// <param name="publicHalf">What the host told of the key: nothing where it has no openssl; null: there is none to look at.</param>
+    /// <param name="publicHalf">The public key that the host reported; empty if the host has no openssl, null if there is no key to
+    /// check.</param>
     private static EtcdFoundCertificate WithFiles(
         EtcdFoundCertificate row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
     {
         PathState certificate = paths[file.Path];
         PathState key = file.KeyPath is null ? PathState.Absent : paths[file.KeyPath];
         string? wrongKey = publicHalf is null || row.Sha256 is null ? null
-            : key.Kind == PathKind.Absent ? "is not there"
+            : key.Kind == PathKind.Absent ? "is missing"
             : publicHalf.Length == 0 ? null
             : publicHalf == MemberFilesInspection.Unreadable ? "cannot be read as an unencrypted private key"
             : CertificateChecks.IsKeyOf(text, CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(publicHalf))) ? null
@@ -150,10 +155,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         };
     }
 
-    // A link's own mode says nothing.
+    // Only regular files are checked, because the mode of a symbolic link is meaningless.
     private static bool IsOpen(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
-    // A member compares the address a peer comes from with the peer's certificate, unless that has no names at all (listener_tls.go).
+    // etcd checks a peer's source address against the peer's certificate, unless the certificate has no SANs (listener_tls.go).
     private static EtcdFoundCertificate WithSources(EtcdFoundCertificate peer, IReadOnlyList<string> sources)
     {
         string missing = string.Join(", ", sources.Except(peer.SubjectAlternativeName));
@@ -162,19 +167,19 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             Findings =
             [
                 .. peer.Findings,
-                new(EtcdCertificateState.PeerSourceMissing, $"it does not name {missing}, from where its host reaches other members"),
+                new(EtcdCertificateState.PeerSourceMissing, $"the SANs lack {missing}, the host's source address for peer connections"),
             ],
         };
     }
 }
 
-/// <param name="Rows">One a file.</param>
-/// <param name="CaPem">The CAs that are trusted there, PEM.</param>
+/// <param name="Rows">One result per certificate file.</param>
+/// <param name="CaPem">The CAs that the host trusts, as PEM.</param>
 internal sealed record ObservedCertificates(IReadOnlyList<EtcdFoundCertificate> Rows, string CaPem)
 {
-    /// <summary>Addresses from which a member's host reaches the other members.</summary>
+    /// <summary>The source addresses that the member's host uses to reach the other members.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];
 
-    /// <summary>True when the member's etcd runs.</summary>
+    /// <summary>Whether the member's etcd is running.</summary>
     public bool IsEtcdRunning { get; init; }
 }

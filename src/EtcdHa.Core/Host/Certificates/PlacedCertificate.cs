@@ -23,7 +23,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// <summary>The first certificate; null if it cannot be read.</summary>
     public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
 
-    /// <summary>The files that exist below a certificates directory, by kubeadm's base name, such as <c>etcd/peer</c>.</summary>
+    /// <summary>
+    /// Returns a query for the existing files in a certificates directory, by kubeadm's base name, such as <c>etcd/peer</c>.
+    /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names) => new(
         Function.ReplaceLineEndings("\n")
         + string.Concat(names.Select(name => $"placed {PosixShell.Join(name, UnixPath.Join(directory, name + ".crt"))}\n")),
@@ -33,10 +35,10 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
                 Encoding.UTF8.GetString(Convert.FromBase64String(row[2])),
                 DateTimeOffset.FromUnixTimeSeconds(long.Parse(row[1], CultureInfo.InvariantCulture)))));
 
-    /// <summary>Whether two CA files have a certificate in common.</summary>
+    /// <summary>Checks whether two CA files have a certificate in common.</summary>
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
-    /// <summary>Whether this certificate of a host is valid and was issued after the one in the staging folder.</summary>
+    /// <summary>Checks whether this host certificate is valid and was issued after the certificate in the staging folder.</summary>
     /// <param name="staged">The staging folder's certificate.</param>
     /// <param name="authority">The host's CA file.</param>
     /// <param name="validity">The validity period that the staged certificate was issued with.</param>
@@ -50,8 +52,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // kubeadm gives a leaf its CA's notBefore, so equal values say nothing about the time of issue. Copying a folder makes its files
-        // look newer, and so does a shorter validity period for the time computed from notAfter. The earlier of the two is the best guess.
+        // kubeadm gives a leaf its CA's notBefore, so equal values say nothing about the time of issue. Both estimates of that time can be
+        // too late: the file time after the folder was copied, and notAfter minus the validity after the validity was shortened. Use the
+        // earlier one.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

@@ -5,14 +5,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>A member's data directory as it was found on a host, whether or not etcd runs.</summary>
-/// <param name="HasMember">True when it holds a member's data: then etcd goes on with that and founds nothing.</param>
-/// <param name="Metadata">Whose it is; null without a member, or when no file of its write-ahead log can be read.</param>
-/// <param name="WrittenAt">When its write-ahead log was last written, by the host's clock; null when it has none.</param>
+/// <summary>The state of a member's data directory on a host, whether or not etcd is running.</summary>
+/// <param name="HasMember">Whether the directory holds member data. etcd then starts from that data instead of bootstrapping.</param>
+/// <param name="Metadata">The member ID and cluster ID; null if there is no member data or no readable write-ahead log file.</param>
+/// <param name="WrittenAt">The last write time of the write-ahead log, by the host's clock; null if there is no log.</param>
 internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMember, WalMetadata? Metadata, DateTimeOffset? WrittenAt)
 {
-    // Of the data only the first bytes of the log leave the host. Its newest files come last: their names count up. A file that a power cut
-    // left empty has an older one before it.
+    // Only the first bytes of the newest write-ahead log files leave the host. The file names sort from oldest to newest. Several files are
+    // read, because a power failure can leave the newest one empty.
     private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
             missing_mounts "$1" "$2"
@@ -34,11 +34,13 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>The data's own member list, one line for each entry, cut after its peer URLs (etcd: membership.Member, as JSON):
-    /// <c>{"id":1,"peerURLs":["https://…"]</c>. Reading it scans the database, so it is read only on a host without a manifest.</summary>
+    /// <summary>
+    /// The member list stored in the data, one line per entry, truncated after the peer URLs (etcd: membership.Member, as JSON):
+    /// <c>{"id":1,"peerURLs":["https://…"]</c>. Reading the list scans the database, so it is read only on a host without a manifest.
+    /// </summary>
     public string Listed { get; init; } = "";
 
-    /// <summary>Whether the data's own member list has the data's member ID at this peer URL.</summary>
+    /// <summary>Checks whether the member list stored in the data has the data's member ID at this peer URL.</summary>
     public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Split('\n').Any(
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
@@ -46,13 +48,13 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     /// <summary>The file system for this directory that is not mounted; null when none is missing.</summary>
     public MissingMount? MissingMount { get; init; }
 
-    /// <param name="topology">Names the directory.</param>
-    /// <param name="member">Its extra arguments may move the log.</param>
+    /// <param name="topology">The topology, which specifies the data directory.</param>
+    /// <param name="member">The member, whose extra arguments may specify a different write-ahead log directory.</param>
     public static HostQuery<DataDirectoryState> Query(EtcdTopology topology, EtcdMember member) => new(
         Function + "data_directory " + PosixShell.Join(topology.DataDirectory, MemberSteps.WalDirectory(topology, member)),
         answer => Read(answer, topology));
 
-    /// <summary>How large the member's database is, in bytes; null: there is none.</summary>
+    /// <summary>Returns a query for the size of the member's database in bytes; null if there is no database.</summary>
     public static HostQuery<long?> SizeQuery(EtcdTopology topology)
     {
         string database = PosixShell.Quote(UnixPath.Join(topology.DataDirectory, "member/snap/db"));
@@ -61,8 +63,10 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             answer => long.TryParse(answer.Value("db-size"), NumberStyles.None, CultureInfo.InvariantCulture, out long size) ? size : null);
     }
 
-    /// <summary>How much a member that starts has got from the others so far, in bytes: entry by entry into its database, or that in one
-    /// piece beside it. Null: nothing.</summary>
+    /// <summary>
+    /// Returns a query for the bytes that a joining member has received so far, either as log entries in its database or as a temporary
+    /// snapshot file. The result is null if neither file exists.
+    /// </summary>
     public static HostQuery<long?> ReceivedQuery(EtcdTopology topology)
     {
         string folder = PosixShell.Quote(UnixPath.Join(topology.DataDirectory, "member/snap"));

@@ -4,13 +4,13 @@ using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>Reads a database where it lies, whether or not an etcd runs with it. Only some pages leave the host.</summary>
+/// <summary>Reads an etcd database in place on a host, whether or not etcd is running. Only a few pages are transferred.</summary>
 internal static class HostDatabase
 {
-    /// <summary>A member's own.</summary>
+    /// <summary>Returns the path of a member's database.</summary>
     public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
 
-    /// <returns>Null when it is not there, is damaged, or the host stopped answering.</returns>
+    /// <returns>Null if the database is missing or damaged, or the host stopped responding.</returns>
     public static async Task<DataPosition?> PositionAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
     {
@@ -19,7 +19,7 @@ internal static class HostDatabase
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await using var file = new Pages(await RemoteFile.WithoutSumAsync(session, path, cancellationToken), cancellationToken);
 
-            // A thread of its own, as it waits for each page.
+            // Use a dedicated thread, because each page read blocks.
             return await Task.Factory.StartNew(
                 () => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);
@@ -32,7 +32,7 @@ internal static class HostDatabase
 
     private sealed class Pages(RemoteFile file, CancellationToken cancellationToken) : Stream
     {
-        // The first holds every place where bbolt's second page may begin.
+        // The first chunk is large enough to cover every offset at which bbolt's second page can begin.
         private const int PieceLength = 128 << 10;
 
         private (long Start, ReadOnlyMemory<byte> Bytes) _piece = (-1, default);

@@ -4,18 +4,22 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>Shell text that defragments a data directory while its etcd is stopped, with the tool of etcd's own image: hosts have none, and
-/// a container that ended has none either.</summary>
+/// <summary>
+/// Shell scripts that defragment a data directory while etcd is stopped. They use a copy of etcdutl or etcdctl from the etcd container,
+/// because hosts have neither tool and a stopped container cannot run them.
+/// </summary>
 internal static class OfflineDefragmentation
 {
-    /// <summary>Exit status: the image has no tool that runs on the host.</summary>
+    /// <summary>The exit code if the image has no defragmentation tool that runs on the host.</summary>
     public const int NoTool = 76;
 
-    /// <summary>Time it may take: etcd advises 8 GiB at most.</summary>
+    /// <summary>The timeout, sized for etcd's recommended maximum database size of 8 GiB.</summary>
     public static readonly TimeSpan Time = TimeSpan.FromMinutes(30);
 
-    /// <summary>Keeps the tool open before etcd ends. Its name is gone at once, so that nothing of it stays on the host.</summary>
-    /// <param name="processId">The running etcd's.</param>
+    /// <summary>
+    /// Returns a script that copies and opens the tool before etcd stops. The copy is unlinked immediately, so nothing stays on the host.
+    /// </summary>
+    /// <param name="processId">The process ID of the running etcd.</param>
     public static string Prepare(int processId) => string.Create(CultureInfo.InvariantCulture, $$"""
         tool=
         kept=$(mktemp /var/lib/etcdha/defrag.XXXXXX)
@@ -29,8 +33,10 @@ internal static class OfflineDefragmentation
 
         """).ReplaceLineEndings("\n");
 
-    /// <summary>Defragments after <see cref="AsideScript.Stop"/>; the manifest goes back whatever comes of it. The database keeps its
-    /// owner.</summary>
+    /// <summary>
+    /// Returns a script that defragments after <see cref="AsideScript.Stop"/>. The manifest is put back even on failure, and the database
+    /// keeps its owner.
+    /// </summary>
     public static string Run(string data) => $$"""
         back_at_end
         db={{PosixShell.Quote(data)}}/member/snap/db

@@ -4,25 +4,28 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>What a restore that was begun says of itself on a host, so that any workstation goes on with it.</summary>
-/// <param name="Token">The initial-cluster-token of the cluster that is made.</param>
-/// <param name="Source">What it is made of: a file's SHA-256 or a member's name, the ID of the cluster, and the image.</param>
-/// <param name="HasStarted">True once members may run with the data: from then on nobody else is given it with the same token.</param>
-/// <param name="HasFile">True when the snapshot is there, whole.</param>
-/// <param name="IsReady">True when the member's new data is there, whole, and not in its place yet.</param>
+/// <summary>The record of an unfinished restore on a host, from which any workstation can resume the restore.</summary>
+/// <param name="Token">The initial-cluster-token of the restored cluster.</param>
+/// <param name="Source">The source of the restore: a snapshot's SHA-256 or a member name, plus the cluster ID and the image.</param>
+/// <param name="HasStarted">Whether members may be running with the restored data. After that, no other host gets the data with the same
+/// token.</param>
+/// <param name="HasFile">Whether the complete snapshot is on the host.</param>
+/// <param name="IsReady">Whether the member's restored data is complete but not yet moved into place.</param>
 internal sealed record RestoreMark(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
 {
-    /// <summary>Where a restore works on a host: beside the member's data, to be renamed into its place.</summary>
+    /// <summary>
+    /// Returns the restore's working folder. It is next to the member's data, so that the restored data can be renamed into place.
+    /// </summary>
     public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
 
     /// <summary>Removes the restore's working folder from a host. The old data stays where the restore moved it.</summary>
     public static async Task RemoveFolderAsync(HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
     {
         string script = $"rm -rf -- {PosixShell.Quote(Folder(topology))}\n";
-        (await session.ChangeAsync("end the restore", script, TimeSpan.FromMinutes(2), cancellationToken)).ThrowIfNotWritten();
+        (await session.ChangeAsync("finish the restore", script, TimeSpan.FromMinutes(2), cancellationToken)).ThrowIfNotWritten();
     }
 
-    /// <summary>Null: none was begun, or the last one came to its end.</summary>
+    /// <summary>Returns a query for the host's restore record. The result is null if there is no unfinished restore.</summary>
     public static HostQuery<RestoreMark?> Query(EtcdTopology topology) => new(
         $$"""
         folder={{PosixShell.Quote(Folder(topology))}}

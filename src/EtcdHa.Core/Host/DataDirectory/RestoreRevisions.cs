@@ -1,16 +1,16 @@
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Where the old cluster's revisions ended and where the restored one's begin: clients must never see a revision again that meant
-/// something else. Of an earlier restore of the same snapshot nothing may be left, so the clock tells where to begin: it counts faster than
-/// any etcd writes. Decided once for a restore and kept in its marks, so that all members get the same.
+/// The last revision of the old cluster and the first revision of the restored cluster. Clients must never see a revision number reused. An
+/// earlier restore of the same snapshot may have left no trace, so the first revision is derived from the clock, at a higher rate than any
+/// etcd can write. The values are chosen once per restore and stored in its records, so that all members use the same.
 /// </summary>
-/// <param name="NewestKnown">The newest in the snapshot or on any host.</param>
+/// <param name="NewestKnown">The highest revision in the snapshot or on any host.</param>
 internal sealed record RestoreRevisions(long NewestKnown, long First)
 {
     private const long PerSecond = 100_000;
 
-    // Where the clock is behind the data: nobody wrote so much since.
+    // The revision bump if the data is already ahead of the clock. No cluster has written this many revisions since.
     private const long Leap = 1_000_000_000;
 
     private static readonly DateTimeOffset Epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -18,7 +18,7 @@ internal sealed record RestoreRevisions(long NewestKnown, long First)
     public static RestoreRevisions After(long newestKnown, DateTimeOffset now)
         => new(newestKnown, Above(newestKnown, (long)(now - Epoch).TotalSeconds * PerSecond));
 
-    /// <summary>How many revisions are left out after the last one of a file.</summary>
+    /// <summary>Returns the number of revisions to skip after a snapshot's last revision.</summary>
     public long RaiseOf(long revision) => Above(revision, First) - revision;
 
     private static long Above(long revision, long desired) => desired > revision ? desired : revision + Leap;

@@ -6,23 +6,25 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Decides on data that lies where a member is to be started: etcd would go on with it, silently, whatever the manifest says. The IDs in
-/// its write-ahead log tell whose it is; where the cluster has an initial-cluster-token of its own they prove it.
+/// Decides what to do with existing data in the data directory of a member that is about to start. etcd would silently start from that data
+/// and ignore the manifest's bootstrap flags. The IDs in the write-ahead log identify the data's owner, but are conclusive only if the
+/// cluster has a unique initial-cluster-token.
 /// </summary>
 internal static class StaleData
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>What is done about it. Pure.</summary>
-    /// <param name="changes">What starting the member changes; among it a <see cref="MoveAsideStep"/>.</param>
-    /// <param name="answer">Holds the manifest's state and that of <see cref="DataDirectoryState.Query"/>.</param>
-    /// <returns>The changes; with the move, if it is needed.</returns>
-    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryForeign</c>: nothing was touched.</exception>
+    /// <summary>Decides whether existing data is kept, moved aside or refused. Has no side effects.</summary>
+    /// <param name="changes">The changes that start the member, including a <see cref="MoveAsideStep"/>.</param>
+    /// <param name="answer">The host's response, with the manifest's state and the result of
+    /// <see cref="DataDirectoryState.Query"/>.</param>
+    /// <returns>The changes, with the move enabled if it is needed.</returns>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryForeign</c>: nothing was changed.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
         EtcdStaleData how = target.Settings.StaleData;
 
-        // Where a manifest is, the data is its member's; health and drift tell of that.
+        // If a manifest exists, the data is assumed to be that member's. The health and drift checks report any mismatch.
         DataDirectoryState state = answer.Of(DataDirectoryState.Query(target.Topology, target.Member));
         if (!state.HasMember || answer.State.Paths[MemberSteps.ManifestPath].Kind != PathKind.Absent)
         {
@@ -41,8 +43,8 @@ internal static class StaleData
             };
     }
 
-    /// <summary>Moves the data, if that was decided.</summary>
-    /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd runs with it; nothing was moved.</exception>
+    /// <summary>Moves the data aside if the changes include that move.</summary>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd process is using the data; nothing was moved.</exception>
     public static async Task MoveAsync(
         HostSession session, IReadOnlyList<StepChange> changes, StepTools tools, CancellationToken cancellationToken)
     {

@@ -5,26 +5,29 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>Shell text that looks, while a member is stopped, for what clients of etcd 2 left in its data: etcd 3.6 does not start with
-/// it.</summary>
+/// <summary>
+/// Shell scripts that check a stopped member's data for keys written by etcd v2 clients. etcd 3.6 does not start with such keys.
+/// </summary>
 internal static class V2StoreCheck
 {
-    /// <summary>Exit status: there is some; the old manifest is in its place.</summary>
+    /// <summary>The exit code if v2 data was found. The old manifest has been put back.</summary>
     public const int HasContent = 75;
 
-    /// <summary>Time it may take: it reads the log.</summary>
+    /// <summary>The timeout of the check, which reads the write-ahead log.</summary>
     public static readonly TimeSpan Time = TimeSpan.FromMinutes(5);
 
     private const string Program = "run etcdutl check v2store";
 
-    /// <summary>Fails where the image has no tool that can look.</summary>
-    /// <param name="runner">Made by <see cref="ImagePuller.RunnerOf"/>, for the data directory.</param>
+    /// <summary>Returns a script that fails if the image has no etcdutl with the <c>check v2store</c> command.</summary>
+    /// <param name="runner">The result of <see cref="ImagePuller.RunnerOf"/> for the data directory.</param>
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
-    /// <summary>Looks after <see cref="AsideScript.Stop"/>, and has the member start with another manifest where nothing was found. Prints
-    /// <c>untold|why</c> where the tool does not tell.</summary>
-    /// <param name="data">The data directory, which the runner has as <c>/restore</c>.</param>
-    /// <param name="log">The directory of the write-ahead log. Where etcdutl does not find it, it finds nothing wrong.</param>
+    /// <summary>
+    /// Returns a script that runs the check after <see cref="AsideScript.Stop"/>, and installs the new manifest unless v2 data was found.
+    /// Prints <c>untold|why</c> if etcdutl fails for another reason.
+    /// </summary>
+    /// <param name="data">The data directory, which the runner mounts at <c>/restore</c>.</param>
+    /// <param name="log">The write-ahead log directory. If etcdutl cannot find the log, it reports no v2 data.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""
         if ! said=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then

@@ -5,27 +5,29 @@ using Google.Protobuf;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// What every file of etcd's write-ahead log says in its first records: the member and the cluster it belongs to. It never changes while a
-/// member lives (etcd: server/storage/wal, encoder.go and wal.go; walpb.Record, etcdserverpb.Metadata).
+/// The member ID and cluster ID from the first records of every etcd write-ahead log file. The IDs never change during a member's lifetime
+/// (etcd: server/storage/wal, encoder.go and wal.go; walpb.Record, etcdserverpb.Metadata).
 /// </summary>
 /// <param name="MemberId">Metadata.NodeID.</param>
 /// <param name="ClusterId">Metadata.ClusterID.</param>
 internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
 {
-    /// <summary>So many bytes from the beginning of a file hold the record: two frames of some thirty bytes each.</summary>
+    /// <summary>
+    /// The number of bytes to read from the start of a file. The metadata is within the first two frames, of about 30 bytes each.
+    /// </summary>
     public const int HeadLength = 256;
 
     private const int LengthFieldSize = 8;
     private const ulong MetadataType = 1;
     private const ulong CrcType = 4;
 
-    /// <returns>The IDs; null when the file is empty, cut, damaged (its checksum is verified) or none of etcd's.</returns>
+    /// <returns>The IDs; null if the file is empty, truncated, fails its checksum, or is not an etcd write-ahead log.</returns>
     public static WalMetadata? Read(ReadOnlySpan<byte> head)
     {
         uint crc = 0;
         while (head.Length >= LengthFieldSize)
         {
-            // The length is the low 7 bytes; the sign tells that the top byte counts the bytes of padding.
+            // The low 7 bytes are the length. If the sign bit is set, the top byte holds the number of padding bytes.
             ulong field = BinaryPrimitives.ReadUInt64LittleEndian(head);
             ulong length = field & 0x00FF_FFFF_FFFF_FFFF;
             ulong padding = (long)field < 0 ? (field >> 56) & 7 : 0;
@@ -70,7 +72,7 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return ~crc;
     }
 
-    // Both messages are two numbers, and the record bytes behind them; anything else is no message of etcd's.
+    // Parses both Record and Metadata. Each has two numeric fields, and Record also has a bytes field. Any other field is invalid.
     private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
     {
         using var input = new CodedInputStream(bytes.ToArray());

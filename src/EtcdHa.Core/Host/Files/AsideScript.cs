@@ -5,22 +5,22 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Shell functions that move things out of their place and delete nothing: a rename on the same file system, with a time stamp in UTC,
-/// synced. Each prints a line <c>moved|from|to</c>. And those that tell whether etcd still uses a data directory.
+/// Shell functions that move files aside instead of deleting them, and that check whether etcd still uses a data directory. Each move is a
+/// synced rename on the same file system to a name with a UTC timestamp, and prints <c>moved|from|to</c>.
 /// </summary>
 internal static class AsideScript
 {
-    /// <summary>Exit status: etcd uses the data.</summary>
+    /// <summary>The exit code if etcd is using the data.</summary>
     public const int InUse = 78;
 
-    /// <summary>Exit status: etcd did not end in time.</summary>
+    /// <summary>The exit code if etcd did not exit in time.</summary>
     public const int StillRuns = 79;
 
-    /// <summary><c>aside FROM TO</c> renames.</summary>
+    /// <summary>The shell function <c>aside FROM TO</c>, which renames a path.</summary>
     public const string Aside = """
         aside() {
             [ -e "$1" ] || [ -L "$1" ] || return 0
-            [ ! -e "$2" ] || { echo "$2 is there already" >&2; exit 77; }
+            [ ! -e "$2" ] || { echo "$2 already exists" >&2; exit 77; }
             mv -T -- "$1" "$2"
             sync -- "${1%/*}/" "${2%/*}/"
             printf 'moved|%s|%s\n' "$1" "$2"
@@ -28,16 +28,18 @@ internal static class AsideScript
 
         """;
 
-    /// <summary>Makes room for the manifest of a member that is stopped: one that waits there although another took its place is an old
-    /// one. After <see cref="Functions"/>.</summary>
+    /// <summary>
+    /// The command that moves an outdated stopped manifest aside, before the active manifest is moved to that path. Requires
+    /// <see cref="Functions"/>.
+    /// </summary>
     public static string MakeRoom { get; }
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";
 
     /// <summary>
-    /// <c>data_aside DIRECTORY LOG</c> moves the member of a data directory into a directory of its own beside it, or within it where that
-    /// is a mount point or a link; the directory itself stays. etcd holds a lock (flock) on its database while it runs, in whatever
-    /// container; a process of another user that calls itself etcd does not count. <c>runs PID:START …</c> tells whether one of these very
-    /// processes is still there.
+    /// The shell functions for data directories. <c>data_aside DIRECTORY LOG</c> moves the member folder into a new directory next to the
+    /// data directory, or renames it inside the data directory if that is a mount point or a link. The data directory itself stays. Data
+    /// counts as in use while etcd, in any container, holds its lock (flock) on the database; another user's process named etcd does not
+    /// count. <c>runs PID:START …</c> checks whether any of the given processes is still running.
     /// </summary>
     public const string Functions = Aside + """
         stamp=$(date -u +%Y%m%dT%H%M%SZ)
@@ -70,14 +72,14 @@ internal static class AsideScript
         """;
 
     /// <summary>
-    /// Takes a manifest out of its folder and waits for the end of the etcds that ran, and of any other on their data. One that does not
-    /// end keeps its manifest: what the kubelet does not know of nobody looks after. <c>back</c> puts it back; so does an end of the script
-    /// before it came to that.
+    /// Returns a script that moves a manifest out of the static pod folder, and waits until the given etcd processes and any other process
+    /// that uses the data have exited. If etcd does not exit, the manifest is put back, so that no etcd runs unmanaged by the kubelet. The
+    /// shell function <c>back</c> puts the manifest back, and so does an early exit of the script.
     /// </summary>
-    /// <param name="wait">Time they have to end.</param>
-    /// <param name="isForGood">True: none must have run for 3 s. One that fails at each start is often not there, and the kubelet may start
-    /// it once more before it misses the manifest.</param>
-    /// <param name="keptAs">Where the manifest goes; null: above its folder, with a time stamp.</param>
+    /// <param name="wait">How long to wait for the processes to exit.</param>
+    /// <param name="isForGood">Whether no etcd may have run for 3 s. A crash-looping etcd is often absent, and the kubelet may start it
+    /// once more before it notices that the manifest is gone.</param>
+    /// <param name="keptAs">The path to move the manifest to; null for a timestamped name in the parent of the static pod folder.</param>
     public static string Stop(
         string manifest, IEnumerable<EtcdProcess> etcds, string data, TimeSpan wait, bool isForGood, string? keptAs = null)
     {

@@ -1,30 +1,30 @@
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>In what a member's file is not as wanted.</summary>
+/// <summary>The ways in which a member's file can differ from its desired state.</summary>
 internal enum FileFindingKind
 {
     Absent,
 
-    /// <summary>Something of another kind is there, such as a link.</summary>
+    /// <summary>The path has the wrong type, such as a symbolic link.</summary>
     Kind,
     Owner,
     Mode,
 
-    /// <summary>It is another kubeadm configuration.</summary>
+    /// <summary>The kubeadm configuration has different content.</summary>
     Content,
 
-    /// <summary>The CA is another one than the staging folder's.</summary>
+    /// <summary>The CA differs from the CA in the staging folder.</summary>
     Ca,
     Certificate,
 
-    /// <summary>The key is not its certificate's, or that cannot be told.</summary>
+    /// <summary>The key does not match its certificate, or could not be compared with it.</summary>
     Key,
 
-    /// <summary>It should not be there. No step replaces it or takes it away.</summary>
+    /// <summary>The file should not exist. No step replaces or removes it.</summary>
     Unexpected,
 }
 
-/// <summary>One thing that is wrong with a member's file.</summary>
+/// <summary>One problem with a member's file.</summary>
 internal sealed record FileFinding(FileFindingKind Kind, string Expected, string Actual)
 {
     public override string ToString() => Kind switch
@@ -35,5 +35,5 @@ internal sealed record FileFinding(FileFindingKind Kind, string Expected, string
     };
 }
 
-/// <summary>A checked file with its findings as types.</summary>
+/// <summary>The result of a file check, together with its typed findings.</summary>
 internal sealed record CheckedFile(EtcdFileCheck Row, IReadOnlyList<FileFinding> Findings);

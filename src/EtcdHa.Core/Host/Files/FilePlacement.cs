@@ -2,18 +2,18 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>Places files with the CA they belong to: what differs, unless the host holds another CA.</summary>
+/// <summary>Installs files together with their CA. Only files that differ are written, and a host with a different CA is refused.</summary>
 internal static class FilePlacement
 {
-    /// <summary>Compares, or refuses. Pure.</summary>
-    /// <param name="authorityPath">The CA certificate among the steps.</param>
-    /// <param name="refusal">The error for a CA certificate on the host that is another one; null: it is replaced.</param>
+    /// <summary>Returns the changes that the steps need, or throws if the host has a different CA. Has no side effects.</summary>
+    /// <param name="authorityPath">The path of the CA certificate among the steps.</param>
+    /// <param name="refusal">The error to throw if the host has a different CA certificate; null to replace that certificate.</param>
     public static IReadOnlyList<StepChange> Decide(
         IReadOnlyList<HostStep> steps, HostState state, string authorityPath, EtcdHostException? refusal)
     {
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
-        // A link counts as another CA: what it leads to is not the file that is to be there.
+        // A symbolic link counts as a different CA, because the path must be a regular file.
         const StepDifference OtherAuthority = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
             && changes.Any(c => c.Path == authorityPath && c.Step is FileStep && (c.Difference & OtherAuthority) != 0)
@@ -21,8 +21,8 @@ internal static class FilePlacement
             : changes;
     }
 
-    /// <summary>Applies changes as <see cref="HostSession.PlaceAsync"/> does, watched, and says what changed.</summary>
-    /// <returns>One result a change, unchanged ones too.</returns>
+    /// <summary>Applies changes with <see cref="HostSession.PlaceAsync"/>, calls the change hook, and logs each change.</summary>
+    /// <returns>One result per step, including unchanged steps.</returns>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)
     {

@@ -5,20 +5,21 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// The script that applies changes of directories and files: directories first; then every file is staged in a private directory and
-/// verified; only when all are there are they renamed in, and files and directories synced, so that a power cut leaves none empty. The
-/// contents arrive on standard input. A file in the SSH user's home is staged and placed by that user, once all of root's are staged: root
-/// would follow their links. The staging directories go in every case but a power cut; what one left behind goes with a later placement.
-/// Done again after the connection dropped, it removes the stages of the attempts before: up to the renames it may be done any number of
-/// times, and a rename brings the same bytes again.
+/// <para>Builds the script that applies directory and file changes. The script creates the directories, then writes every file from
+/// standard input to a private temporary directory and verifies it. Only then does it rename the files into place and sync files and
+/// directories, so that a power failure leaves no empty file.</para>
+/// <para>Files in the SSH user's home are written as that user, after root's files are staged, because root would follow the user's
+/// symbolic links. The temporary directories are always removed, except after a power failure; a later run removes those leftovers.</para>
+/// <para>The script is safe to retry after a dropped connection: it removes the temporary directories of earlier attempts, and a repeated
+/// rename installs the same content.</para>
 /// </summary>
 internal static class HostPlacement
 {
     private static string Functions => ShellScript.Load("placement.sh");
 
-    /// <param name="changes">What <see cref="StepComparer"/> found; unchanged steps and units are passed over.</param>
-    /// <param name="placement">Names the stages of this placement: letters and digits that no other has.</param>
-    /// <param name="attempt">1 to 9.</param>
+    /// <param name="changes">The result of <see cref="StepComparer"/>. Unchanged steps and units are skipped.</param>
+    /// <param name="placement">A unique ID of letters and digits, used in the names of the temporary directories.</param>
+    /// <param name="attempt">The attempt number, from 1 to 9.</param>
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
         IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
     {
@@ -64,8 +65,8 @@ internal static class HostPlacement
         return [.. files];
     }
 
-    // The names are known and the traps set before the directories are there. SIGPIPE, too: a shell that writes to a
-    // connection that is gone would else be ended by it before it cleans up.
+    // Set the names and the traps before creating the directories. SIGPIPE is trapped too, because writing to a closed connection would
+    // otherwise kill the shell before it cleans up.
     private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
     {
         StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];
@@ -79,8 +80,8 @@ internal static class HostPlacement
         ];
     }
 
-    // One process for many files where there is a choice: starting them takes most of the time. Only when the checksums are not what
-    // they should be each file is looked at.
+    // Handle many files with one process where possible, because starting processes takes most of the time. Files are verified one by one
+    // only if the combined checksums do not match.
     private static IEnumerable<string> StageAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         .. files.Select(f => Line($"stage {f.Word}", f.Change.Path)),
@@ -92,7 +93,7 @@ internal static class HostPlacement
         $"sync -- {Words(files)}",
     ];
 
-    // Nothing stops it between two renames: certificate and key belong together.
+    // Ignore signals during the renames, so that a certificate and its key are replaced together.
     private static IEnumerable<string> PutAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         "trap '' HUP INT PIPE TERM",

@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>What else the kubelet runs from its manifest folder, beside the member's manifest.</summary>
-/// <param name="Others">Paths of files, links among them; the kubelet passes over names with a leading dot.</param>
-/// <param name="OtherEtcds">Those of them that are manifests of etcd.</param>
+/// <summary>The files in the static pod folder other than the member's manifest. The kubelet runs these files too.</summary>
+/// <param name="Others">The paths of the files and links. Names with a leading dot are excluded, because the kubelet ignores them.</param>
+/// <param name="OtherEtcds">The subset of those paths that are etcd manifests.</param>
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<string> OtherEtcds)
 {
     private const string Script = $$"""
@@ -15,7 +15,7 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         echo 'folder|'
         """;
 
-    /// <summary>Null when the host does not tell.</summary>
+    /// <summary>The query for the folder's contents. The result is null if the host does not report them.</summary>
     public static HostQuery<ManifestFolder?> Query { get; } = new(
         Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), answer.Values("foreign-etcd")));
 }

@@ -7,14 +7,14 @@ namespace EtcdHa.Core.Host.Files;
 /// <summary>What the volumes of a member's manifest contain on its host. Paths are host paths.</summary>
 /// <param name="Same">Directories that are the topology's data directory, possibly under another name.</param>
 /// <param name="Empty">Directories without a write-ahead log.</param>
-/// <param name="ConfigLines">The settings that matter here from etcd's configuration file, by its path.</param>
+/// <param name="ConfigLines">The relevant lines of etcd's configuration file, by file path.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
     // A shell cannot parse YAML, and a second round trip would slow down every poll. So the script reports on each path that the data
     // directory or the configuration file could map to, and the reader picks the path that PodVolumes resolves.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
-    /// <summary>Nothing is known about the volumes.</summary>
+    /// <summary>The value for a host whose volumes are unknown.</summary>
     public static ManifestVolumes None { get; } = Read(new RemoteAnswer("", ""));
 
     public static HostQuery<ManifestVolumes> Query(EtcdTopology topology) => new(

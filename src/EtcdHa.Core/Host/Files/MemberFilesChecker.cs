@@ -4,16 +4,21 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>Checks the page's lists on a host: every file there and right, nothing unexpected. Private keys stay on the host.</summary>
+/// <summary>
+/// Checks a host against the kubeadm guide's file lists: every file must exist and be valid, and no other file may exist. Private keys stay
+/// on the host.
+/// </summary>
 internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
 {
-    private const string Absent = "not there";
+    private const string Absent = "missing";
     private const string CaCertificate = KubeadmCertificates.CaName + ".crt";
 
     private readonly string _root = target.Topology.CertificatesDirectory;
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
 
-    /// <summary>Asks for one row a file, expected ones first in the page's order, then unexpected ones.</summary>
+    /// <summary>
+    /// Returns a query with one result per file: the expected files in the kubeadm guide's order, then the unexpected files.
+    /// </summary>
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
         var checker = new MemberFilesChecker(target, expected, now);
@@ -61,7 +66,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     {
         bool isCaKey = path.EndsWith("/ca.key", StringComparison.Ordinal);
         string actual = isCaKey ? "unexpected: the CA's key must not be on this host" : "unexpected file";
-        return Row(path, [new(FileFindingKind.Unexpected, Absent, actual)], null, null);
+        return Row(path, [new(FileFindingKind.Unexpected, "absent", actual)], null, null);
     }
 
     private CheckedFile Row(string path, List<FileFinding> findings, PathState? found, string? certificate) => new(
@@ -112,7 +117,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
 
     private IEnumerable<FileFinding> CertificateFindings(string name, PathState found, MemberFilesInspection inspected)
     {
-        const string Rule = "as the topology asks for";
+        const string Rule = "a certificate that matches the topology";
         string certificate = inspected.Certificate(name) ?? "";
         IEnumerable<string> texts = name == CaCertificate
             ? CertificateChecks.CheckCa(certificate, null, now).Select(f => f.Text)
@@ -121,11 +126,11 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
                 KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]), target.Topology.KeyAlgorithm, now);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
         return name == CaCertificate && expected.CaSha256 is { } sha256 && found.Sha256 != sha256
-            ? findings.Append(new(FileFindingKind.Ca, Rule, "another CA than the staging folder's"))
+            ? findings.Append(new(FileFindingKind.Ca, Rule, "differs from the CA in the staging folder"))
             : findings;
     }
 
-    // Of a key that is the staging folder's own the public half is known here; else the host tells it.
+    // If the key file is identical to the staging folder's, its public key is known locally. Otherwise the host reports the public key.
     private IEnumerable<FileFinding> KeyFindings(string name, PathState found, MemberFilesInspection inspected)
     {
         string certificateName = name[..^".key".Length] + ".crt";
@@ -134,12 +139,12 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             ? staged.Key
             : inspected.PublicKey(name);
         string? text = key is null && inspected.IsUnreadable(name) ? "cannot be read as an unencrypted private key"
-            : key is null ? $"not compared with {certificateName}: the host has no openssl, and the staging folder not this key"
+            : key is null ? $"not compared with {certificateName}: the host has no openssl, and this key is not in the staging folder"
             : key.Problem is { } problem ? problem
             : certificate is null || CertificateChecks.NotAfterOf(certificate) is null
-                ? $"not compared: {certificateName} is not there or no certificate"
+                ? $"not compared: {certificateName} is missing or is not a certificate"
             : CertificateChecks.IsKeyOf(certificate, key) ? null
-            : $"belongs to another certificate than {certificateName}";
-        return text is null ? [] : [new(FileFindingKind.Key, "its certificate's key", text)];
+            : $"does not match {certificateName}";
+        return text is null ? [] : [new(FileFindingKind.Key, "a key that matches its certificate", text)];
     }
 }

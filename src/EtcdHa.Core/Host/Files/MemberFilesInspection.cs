@@ -6,11 +6,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>What lies below a host's certificates directory: certificates whole, and of private keys the public half alone.</summary>
+/// <summary>The contents of a host's certificates directory: the full certificates, and only the public key of each private key.</summary>
 internal sealed class MemberFilesInspection(
     Dictionary<string, string> certificates, Dictionary<string, string> publicKeys, IReadOnlyList<string> found)
 {
-    // A key whose public half openssl does not tell is unreadable; without openssl nothing is known.
+    // A key is "unreadable" if openssl cannot derive its public key. Without openssl, the public key is unknown.
     internal const string Functions = """
         certificate() { if [ -f "$1" ]; then printf 'crt|%s\n' "$(base64 -w0 < "$1")"; else echo 'crt|'; fi; }
         public_key() {
@@ -24,14 +24,14 @@ internal sealed class MemberFilesInspection(
 
         """;
 
-    /// <summary>Stands for a key whose public half cannot be told.</summary>
+    /// <summary>The marker for a private key whose public key cannot be derived.</summary>
     internal const string Unreadable = "unreadable";
 
-    /// <summary>Everything but directories in the certificates directory, links followed, and in the SSH user's <c>~/pki</c>.</summary>
+    /// <summary>All paths except directories in the certificates directory (following links) and in the SSH user's <c>~/pki</c>.</summary>
     public IReadOnlyList<string> Found => found;
 
-    // The page's way over the home directory leaves keys in ~/pki; links in it are not followed.
-    /// <param name="known">Keys whose public half is known already: it is not asked for where the host has the same file.</param>
+    // The kubeadm guide copies files through the home directory, which can leave keys in ~/pki. Links there are not followed.
+    /// <param name="known">Keys whose public key is already known. The host skips openssl for a file with the same checksum.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {
@@ -70,13 +70,13 @@ internal sealed class MemberFilesInspection(
             => names.Zip(texts).Where(p => p.Second.Length > 0);
     }
 
-    /// <summary>A certificate file's text; null when it is not there or empty.</summary>
+    /// <summary>Returns the text of a certificate file; null if the file is missing or empty.</summary>
     public string? Certificate(string name) => certificates.GetValueOrDefault(name);
 
-    /// <summary>True when the host's openssl cannot read a key: damaged, encrypted or something else.</summary>
+    /// <summary>Checks whether the host's openssl failed to read a key, because the file is damaged, encrypted or not a key.</summary>
     public bool IsUnreadable(string name) => publicKeys.GetValueOrDefault(name) == Unreadable;
 
-    /// <summary>The public half of a key; null when the host has no openssl, or the file is unreadable or not there.</summary>
+    /// <summary>Returns the public key of a key file; null if the host has no openssl, or the file is unreadable or missing.</summary>
     public CertificateKey? PublicKey(string name) => publicKeys.TryGetValue(name, out string? answer) && answer != Unreadable
         ? CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(answer))
         : null;

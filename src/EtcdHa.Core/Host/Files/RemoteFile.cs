@@ -3,9 +3,9 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>A snapshot that is brought to hosts or from them in pieces, wherever it lies: it may be larger than memory.</summary>
-/// <param name="Sha256">Of all its bytes, in lower-case hex.</param>
-/// <param name="ReadAsync">Reads so many bytes from an offset on; fewer at its end.</param>
+/// <summary>A snapshot file, local or on a host, that is transferred in chunks because it may be larger than memory.</summary>
+/// <param name="Sha256">The SHA-256 of the whole file, in lower-case hex.</param>
+/// <param name="ReadAsync">Reads a number of bytes at an offset. Returns fewer bytes at the end of the file.</param>
 internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, CancellationToken, Task<ReadOnlyMemory<byte>>> ReadAsync)
 {
     private const int PieceLength = 8 << 20;
@@ -13,8 +13,8 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
     private static readonly TimeSpan PieceTime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(10);
 
-    /// <summary>A file of this machine.</summary>
-    /// <param name="file">Stays open.</param>
+    /// <summary>Wraps a local file.</summary>
+    /// <param name="file">The file, which is left open.</param>
     public static RemoteFile Of(FileStream file, string sha256) => new(file.Length, sha256, async (offset, length, token) =>
     {
         byte[] piece = new byte[Math.Min(length, file.Length - offset)];
@@ -22,7 +22,7 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         return piece.AsMemory(0, count);
     });
 
-    /// <summary>A file of a host, which nothing writes to any more.</summary>
+    /// <summary>Opens a file on a host and computes its checksum. The file must no longer be written to.</summary>
     public static async Task<RemoteFile> OfAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         RemoteFile file = await WithoutSumAsync(session, path, cancellationToken);
@@ -31,7 +31,7 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? file with { Sha256 = sum[..64] } : throw answer.Answer.Unreadable();
     }
 
-    /// <summary>A file of a host of which only pieces are wanted; <see cref="Sha256"/> is empty.</summary>
+    /// <summary>Opens a file on a host for partial reads, without a checksum. <see cref="Sha256"/> is empty.</summary>
     public static async Task<RemoteFile> WithoutSumAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         string file = PosixShell.Quote(path);
@@ -49,8 +49,8 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         }
     }
 
-    /// <summary>Writes it to a file of this machine.</summary>
-    /// <param name="progress">Told the bytes that are there.</param>
+    /// <summary>Downloads the snapshot to a local file.</summary>
+    /// <param name="progress">Called with the number of bytes transferred so far.</param>
     public async Task DownloadAsync(Stream file, Action<long> progress, CancellationToken cancellationToken)
     {
         for (long offset = 0; offset < Length; offset += PieceLength)
@@ -60,23 +60,23 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         }
     }
 
-    /// <summary>Brings it to a host.</summary>
-    /// <param name="path">Where to, quoted for a shell.</param>
-    /// <param name="progress">Told the bytes that are there.</param>
+    /// <summary>Uploads the snapshot to a host.</summary>
+    /// <param name="path">The destination path, already quoted for the shell.</param>
+    /// <param name="progress">Called with the number of bytes transferred so far.</param>
     public async Task UploadAsync(HostSession session, string path, Action<long>? progress, CancellationToken cancellationToken)
     {
         for (long offset = 0; offset < Length; offset += PieceLength)
         {
             ReadOnlyMemory<byte> piece = await ReadAsync(offset, PieceLength, cancellationToken);
 
-            // Not by `input`: a shell reads its lines byte by byte, which takes longer than the way here.
+            // Avoid the `input` function: a shell reads lines byte by byte, which is slower than the transfer itself.
             string append = string.Create(CultureInfo.InvariantCulture, $"""
                 truncate -s {offset} -- {path}
                 head -c {RemoteShellProtocol.EncodedLength(piece.Length)} <&3 | base64 -d >> {path}
 
                 """).ReplaceLineEndings("\n");
             RemoteOutput answer = await session.RunAsync(
-                "bring the snapshot", append, PieceTime, cancellationToken, repeatable: true, piece);
+                "upload the snapshot", append, PieceTime, cancellationToken, repeatable: true, piece);
             answer.ThrowIfNotWritten();
             progress?.Invoke(offset + piece.Length);
         }

@@ -4,13 +4,13 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>The script that looks at paths and units in one round trip, changing nothing, and what it says.</summary>
+/// <summary>Builds the read-only script that inspects paths and systemd units in one round trip, and parses its output.</summary>
 internal static class StatScript
 {
     /// <summary>
-    /// Finds the user who logged in (before sudo), their group and home: <c>user</c>, <c>group</c>, <c>home</c>. What lies in the home is
-    /// touched by <c>as_user PROGRAM …</c> only: root would go through every link that code in that account puts there. It does not get the
-    /// connection's input.
+    /// The script that sets <c>user</c>, <c>group</c> and <c>home</c> for the login user (before sudo). Access files in that home only
+    /// through <c>as_user PROGRAM …</c>, because root would follow any symbolic link that the account creates there. The program does not
+    /// inherit the connection's input.
     /// </summary>
     public const string Identity = """
         user=${SUDO_USER:-$(id -un)}
@@ -30,9 +30,9 @@ internal static class StatScript
         """;
 
     /// <summary>
-    /// Prints the state of a unit: one call of systemctl, so that its fields belong together. When its process started is taken from /proc:
-    /// no other time stamp has a form that needs no parser. It is rounded up, so that a process never seems older than the files that were
-    /// placed before its start.
+    /// The shell function that prints a unit's state. It calls systemctl once, so that the fields are consistent. The process start time
+    /// comes from /proc, the only source that needs no date parser. The time is rounded up, so that a process never seems older than files
+    /// written before it started.
     /// </summary>
     public const string UnitFunction = PosixShell.Newline + """
         unit() {
@@ -52,22 +52,22 @@ internal static class StatScript
 
         """;
 
-    // As UnitFunction prints them in the place of NUL.
+    // UnitFunction prints this character in place of the NUL between arguments.
     private const char ArgumentSeparator = '\x1f';
 
-    // Three processes whatever the number of paths: starting them takes most of the time. A directory is named with "/." behind it, so that
-    // a link to one is followed as before. sha256sum marks a name with a backslash in it by another one at the beginning of the line. Its
-    // lines stay in $sums for the questions that follow.
+    // The script starts three processes for any number of paths, because starting processes takes most of the time. A directory name gets
+    // the suffix "/.", so that a link to a directory is followed. sha256sum starts a line with a backslash if the file name contains one.
+    // Its output stays in $sums for later queries.
     private static string PathFunction => ShellScript.Load("stat.sh");
 
-    /// <param name="paths">Absolute or <c>~/…</c>.</param>
+    /// <param name="paths">The paths, each absolute or <c>~/…</c>.</param>
     public static string Script(IEnumerable<string> paths, IEnumerable<string> units) => Identity + UnitFunction + PathFunction
         + "printf 'user|%s|%s|%s\\n' \"$user\" \"$group\" \"$home\"\n"
         + $"look {PosixShell.Join(paths)}\n"
         + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
 
-    /// <summary>Reads what <see cref="Script"/> printed.</summary>
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>: the answer is not of the expected form.</exception>
+    /// <summary>Parses the output of <see cref="Script"/>.</summary>
+    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>: the output does not have the expected format.</exception>
     public static HostState Read(RemoteAnswer answer, IReadOnlyList<string> paths, IReadOnlyList<string> units)
     {
         string[][] lines = [.. answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator))];
@@ -85,7 +85,7 @@ internal static class StatScript
             : throw answer.Unreadable();
     }
 
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>: it printed none.</exception>
+    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>: the output has no unit line.</exception>
     public static UnitState ReadUnitLine(RemoteAnswer answer)
         => answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator)).FirstOrDefault(IsUnit) is { } fields
             ? ReadUnit(fields)

@@ -4,13 +4,15 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>The images a host needs for its etcd: what there is of them, and having them pulled before the kubelet needs them.</summary>
+/// <summary>Checks for the container images that etcd needs on a host, and pulls them before the kubelet needs them.</summary>
 internal static class ImagePuller
 {
     private const int PullFailed = 77;
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>The digest of an image on a host, and the program that told it; null when none does. Changes nothing.</summary>
+    /// <summary>
+    /// Returns the digest of an image on a host and the tool that reported it; null if the digest is unknown. Changes nothing.
+    /// </summary>
     public static async Task<(string Digest, string Tool)?> DigestAsync(
         HostSession session, string image, KubeletFacts facts, CancellationToken cancellationToken)
     {
@@ -22,25 +24,27 @@ internal static class ImagePuller
         try
         {
             string script = tool.QueryScript(image) + "printf '%s\\n' \"$found\"\n";
-            RemoteOutput answer = await session.RunAsync("look at the image", script, QueryTimeout, cancellationToken, repeatable: true);
+            RemoteOutput answer = await session.RunAsync("inspect the image", script, QueryTimeout, cancellationToken, repeatable: true);
             return ImageTool.DigestIn(answer.Text) is { } digest ? (digest, tool.Name) : null;
         }
         catch (EtcdTimeoutException)
         {
-            // A program that hangs tells nothing; nothing else depends on it.
+            // If the tool hangs, report the digest as unknown. Nothing else depends on the digest.
             return null;
         }
     }
 
-    /// <summary>The program that knows the images of a host's kubelet; null: none is there.</summary>
+    /// <summary>Returns the tool that manages the images of the kubelet's container runtime; null if the host has no such tool.</summary>
     public static ImageTool? ToolOf(KubeletFacts facts)
     {
         ObservedRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.ServesCri);
         return ImageTool.Choose(runtime?.Runtime, EndpointOf(runtime), facts.ImageTools);
     }
 
-    /// <summary>Shell text with <c>run</c>, which runs a program of an image with a folder of the host as <c>/restore</c>; null: nothing on
-    /// the host does.</summary>
+    /// <summary>
+    /// Returns a script that defines the shell function <c>run</c>, which runs a program from an image with a host folder mounted at
+    /// <c>/restore</c>. Returns null if no tool on the host can run containers.
+    /// </summary>
     public static string? RunnerOf(KubeletFacts facts, string image, string folder)
     {
         string[] able = [.. facts.ImageTools.Where(name => name != "crictl")];
@@ -53,12 +57,11 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Pulls the topology's image, and the sandbox image of the host's container runtime, with the program that fits the runtime, unless
-    /// they are there.
+    /// Pulls the topology's etcd image and the container runtime's sandbox image, unless they are already present. Uses the tool that
+    /// matches the runtime.
     /// </summary>
-    /// <exception cref="EtcdHostException">
-    /// <c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and those of <see cref="Choose"/>.
-    /// </exception>
+    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and the errors of
+    /// <see cref="Choose"/>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     public static async Task<EtcdHostImage> PullAsync(
         HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
@@ -112,15 +115,15 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// The image a runtime begins every pod with; null: it could not be told. For Docker Engine it is the kubelet's, whose default was the
-    /// one of kubeadm's list.
+    /// Returns the runtime's sandbox (pause) image; null if it is unknown. With Docker Engine the kubelet chooses the image, and its
+    /// default is the one in kubeadm's image list.
     /// </summary>
     public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
-    /// <exception cref="EtcdHostException"><c>ImageToolMissing</c>, and those of <see cref="KubeletChoice.RuntimeFor"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImageToolMissing</c>, and the errors of <see cref="KubeletChoice.RuntimeFor"/>.</exception>
     public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
     {
         string? endpoint = target.Kubelet.ContainerRuntimeEndpoint;
@@ -132,13 +135,13 @@ internal static class ImagePuller
             { Subject = target.Member };
         if (runtime is not null && !tool.Serves(runtime.Runtime))
         {
-            warnings.Add($"{tool.Name} keeps its images apart from {runtime}, so the kubelet may pull the image again.");
+            warnings.Add($"{tool.Name} does not share its image store with {runtime}, so the kubelet may pull the image again.");
         }
 
         return (tool, runtime);
     }
 
-    // Docker Engine has no endpoint of the CRI.
+    // Docker Engine has no CRI endpoint.
     private static string? EndpointOf(ObservedRuntime? runtime)
         => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 

@@ -3,14 +3,15 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>A program that pulls images, and how it is asked.</summary>
-/// <param name="Look">Shell text that prints what there is of <c>$image</c>, ID or digest among it; nothing, or failure: not there.</param>
-/// <param name="Pull">Shell text that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
-/// <param name="Run">Shell text that runs the program of <c>$image</c> whose words follow, without a network, and with <c>$folder</c> as
-/// <c>/restore</c>; null: it runs none but pods.</param>
+/// <summary>A command-line tool that pulls images, and its shell commands.</summary>
+/// <param name="Look">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the image
+/// is absent.</param>
+/// <param name="Pull">The command that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
+/// <param name="Run">The command prefix that runs a program from <c>$image</c>, without a network and with <c>$folder</c> mounted at
+/// <c>/restore</c>; null if the tool can only run pods.</param>
 internal sealed partial record ImageTool(string Name, string Look, string Pull, string? Run)
 {
-    /// <summary>Shell text that prints what <see cref="QueryScript"/> found, in one line: <c>image|…</c>.</summary>
+    /// <summary>The command that prints the result of <see cref="QueryScript"/> as one line: <c>image|…</c>.</summary>
     public const string TellFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
@@ -21,30 +22,34 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
     private const string RunByEngine = " run --rm --network none --security-opt label=disable --env ETCDCTL_API=3 --entrypoint ''"
         + " --volume \"$folder:/restore\" \"$image\"";
 
-    /// <summary>The names of all that are known, as they are best tried on a host whose runtime is not known.</summary>
+    /// <summary>The supported tools, in order of preference for a host whose container runtime is unknown.</summary>
     public static IReadOnlyList<string> Names { get; } = ["crictl", "ctr", "podman", "docker"];
 
-    /// <summary>The best program of those there are: one that puts the image where the kubelet's runtime looks.</summary>
+    /// <summary>Returns the best installed tool, preferring one that uses the image store of the kubelet's container runtime.</summary>
     public static ImageTool? Choose(EtcdContainerRuntime? runtime, string? endpoint, IEnumerable<string> present)
     {
         string? name = Preference(runtime).Concat(Names).FirstOrDefault(present.Contains);
         return name is null ? null : Of(name, endpoint);
     }
 
-    /// <summary>Whether what a program pulls is what the runtime runs.</summary>
+    /// <summary>Checks whether this tool uses the same image store as a container runtime.</summary>
     public bool Serves(EtcdContainerRuntime runtime) => Preference(runtime).Contains(Name);
 
-    /// <summary>True for ctr, which bypasses the CRI and so ignores containerd's registry settings.</summary>
+    /// <summary>Whether the tool is ctr, which bypasses the CRI and therefore ignores containerd's registry settings.</summary>
     public bool IgnoresRuntimeSettings => Name == "ctr";
 
-    /// <summary>The registry of an image, with its port. It is the first part of the name if that looks like a host.</summary>
+    /// <summary>
+    /// Returns an image's registry, including the port. The registry is the first part of the name if that looks like a host name.
+    /// </summary>
     public static string RegistryOf(string image)
     {
         string first = image.Contains('/') ? image.Split('/')[0] : "";
         return first == "localhost" || first.AsSpan().ContainsAny('.', ':') ? first : DockerHub;
     }
 
-    /// <summary>Shell text that sets <c>$image</c>, and <c>$found</c> to what there is of it: empty when there is nothing.</summary>
+    /// <summary>
+    /// Returns a script that sets <c>$image</c>, and sets <c>$found</c> to the image's details, or to empty if the image is absent.
+    /// </summary>
     public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}
         look() { {{Look}}; }
@@ -52,13 +57,13 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>What there is of an image; empty when there is nothing.</summary>
+    /// <summary>Returns a query for an image's details. The result is empty if the image is absent.</summary>
     public HostQuery<string> Query(string image) => new(QueryScript(image) + TellFound, answer => answer.Value("image")?.Trim() ?? "");
 
-    /// <summary>The ID or digest in what a look found, <c>sha256:…</c>; null when there is none.</summary>
+    /// <summary>Returns the <c>sha256:…</c> ID or digest in a tool's output; null if there is none.</summary>
     public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;
 
-    // podman and CRI-O keep their images in the same store; Docker's is its own, whatever containerd it runs.
+    // podman and CRI-O share an image store. Docker has its own store, even though it runs on containerd.
     private static string[] Preference(EtcdContainerRuntime? runtime) => runtime switch
     {
         EtcdContainerRuntime.Containerd => ["crictl", "ctr"],

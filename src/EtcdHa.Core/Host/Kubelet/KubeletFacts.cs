@@ -3,24 +3,26 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>What a host tells of its kubelet, its container runtimes and its programs for images.</summary>
-/// <param name="Version">What <c>kubelet --version</c> said; empty when it did not tell, null when there is no program.</param>
-/// <param name="ImageTools">Those of <see cref="ImageTool.Names"/> that are there.</param>
+/// <summary>Facts about a host's kubelet, container runtimes and image tools.</summary>
+/// <param name="Version">The version from <c>kubelet --version</c>; empty if that failed, null if the kubelet is not installed.</param>
+/// <param name="ImageTools">The tools from <see cref="ImageTool.Names"/> that are installed.</param>
 internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRuntime> Runtimes, IReadOnlyList<string> ImageTools)
 {
-    /// <summary>Where the kubelet's program is; null when there is none.</summary>
+    /// <summary>The path of the kubelet binary; null if the kubelet is not installed.</summary>
     public string? Program { get; init; }
 
-    /// <summary>The host's name, of which the kubelet makes the node's in lower case; null when it did not tell.</summary>
+    /// <summary>The host name, which the kubelet converts to lower case for the node name; null if unknown.</summary>
     public string? HostName { get; init; }
 
-    /// <summary><c>v1</c> or <c>v2</c>; null when it did not tell.</summary>
+    /// <summary>The cgroup version, <c>v1</c> or <c>v2</c>; null if unknown.</summary>
     public string? CgroupVersion { get; init; }
 
     /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
     public string? Kubeconfig { get; init; }
 
-    /// <summary><c>answer PROGRAM …</c> runs a program that may hang: then it is as good as one that does not tell.</summary>
+    /// <summary>
+    /// The shell function <c>answer PROGRAM …</c>, which runs a program with a timeout. A program that hangs counts as failed.
+    /// </summary>
     public const string AnswerFunction = """
         answer() {
             command -v "$1" >/dev/null 2>&1 || return 1
@@ -29,9 +31,10 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
 
         """;
 
-    // The kubelet is the program that its unit's own file starts: our drop-in names the one of before. Of containerd's configuration,
-    // which may hold passwords of registries, only the lines about plugins, cgroups, config_path and the sandbox image leave the host.
-    // containerd itself reads it: imports, defaults and older forms. started_with UNIT OPTION prints an option of a running unit.
+    // The kubelet binary is taken from the main unit file, because EtcdHa's drop-in may still name a previous binary. containerd's
+    // configuration may hold registry passwords, so only the lines about plugins, cgroups, config_path and the sandbox image leave the
+    // host. containerd itself dumps the configuration, which resolves imports, defaults and older formats. "started_with UNIT OPTION"
+    // prints an option of a running unit.
     private static string Script => AnswerFunction + ShellScript.Load("kubelet-facts.sh");
 
     public static HostQuery<KubeletFacts> Query { get; } = new(

@@ -5,25 +5,25 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>What a host's kubelet is to be told, and what that changes there.</summary>
-/// <param name="Version">What <c>kubelet --version</c> said; null when it did not tell.</param>
-/// <param name="Changes">One change a step, unchanged ones too.</param>
+/// <summary>The desired kubelet settings for a host, and the changes that apply them.</summary>
+/// <param name="Version">The version from <c>kubelet --version</c>; null if unknown.</param>
+/// <param name="Changes">One change per step, including unchanged steps.</param>
 internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
 
-/// <summary>Makes a host's kubelet run static pods without a control plane.</summary>
+/// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // The files of every generation and the unit: what may be there is seen before the generation is known.
+    // Settings that cover the unit and the files of every kubelet generation, because the host is inspected before its generation is known.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
-    /// Finds the kubelet's version and its container runtime, places the drop-in of the fitting generation and its configuration, restarts
-    /// the kubelet when something changed, and waits until it runs with them. A KubeletConfiguration of another generation stays: no
-    /// drop-in names it.
+    /// Detects the kubelet's version and container runtime, and installs the drop-in and configuration for that kubelet generation. If
+    /// anything changed, restarts the kubelet and waits until it runs with the new files. A KubeletConfiguration from another generation is
+    /// left in place, unused.
     /// </summary>
     /// <exception cref="EtcdHostException">
-    /// Those of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: it did not come up; the message ends with its journal.
-    /// <c>KubeletIgnoresDropIn</c>: it runs without the configuration.
+    /// The errors of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: the kubelet did not start; the message ends with
+    /// its journal. <c>KubeletIgnoresDropIn</c>: the kubelet is running without the new configuration.
     /// </exception>
     public static async Task<EtcdKubeletService> InstallAsync(
         HostSession session, MemberTarget target, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
@@ -59,7 +59,7 @@ internal static class KubeletInstaller
         if (unit.UnitFileState == "disabled")
         {
             tools.Log.Warning(
-                $"{target.HostName}: {MemberSteps.KubeletUnit} could not be enabled, so it does not start when the host does.");
+                $"{target.HostName}: {MemberSteps.KubeletUnit} could not be enabled, so it will not start at boot.");
         }
 
         return new EtcdKubeletService
@@ -83,7 +83,8 @@ internal static class KubeletInstaller
         };
     }
 
-    /// <exception cref="EtcdHostException">Of the answer: the kubelet is unfit, or what was asked for does not fit it.</exception>
+    /// <exception cref="EtcdHostException">Thrown when the result is parsed: the kubelet is unusable, or does not support the
+    /// options.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
         return new(KubeletLeftovers.Look(options), Decide)
@@ -121,7 +122,7 @@ internal static class KubeletInstaller
         }
     }
 
-    /// <summary>The id of the error of a host that has no kubelet to configure; null when it has one.</summary>
+    /// <summary>Returns the error ID for a host whose kubelet is missing or masked; null if the kubelet can be configured.</summary>
     public static EtcdError? Unfit(UnitState unit, string? version)
         => unit.LoadState == "not-found" ? EtcdError.KubeletMissing
             : unit.LoadState == "masked" ? EtcdError.KubeletMasked
@@ -133,7 +134,7 @@ internal static class KubeletInstaller
     {
         TimeSpan wait = tools.KubeletTimeout, limit = wait + TimeSpan.FromSeconds(30);
         string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdVerifiesKubelet);
-        RemoteOutput restarted = await session.ChangeAsync("ask systemd to restart the kubelet", script, limit, cancellationToken);
+        RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();
         tools.OnlyWaits?.Invoke();
         script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);

@@ -3,13 +3,13 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>Finds in the kubelet's journal what an error message should say.</summary>
+/// <summary>Extracts the lines of the kubelet's journal that are worth quoting in an error message.</summary>
 internal static partial class KubeletJournal
 {
     private const int MaximumLines = 3;
 
-    /// <summary>The last lines that tell a fault, each once, without klog's time and source; the last lines when none does.</summary>
-    /// <param name="journal">The messages of one or several runs of a crash loop, oldest first.</param>
+    /// <summary>Returns the last distinct error lines, without the klog header. If there are no errors, returns the last lines.</summary>
+    /// <param name="journal">The messages of one kubelet run, or of several runs in a crash loop, oldest first.</param>
     /// <returns>At most three lines, joined by <c>"; "</c>; empty when there are none.</returns>
     public static string Excerpt(string journal)
     {

@@ -4,8 +4,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>Settings that somebody gave a host's kubelet in files that are replaced, or that no drop-in will name any more: they are told,
-/// and the file stays under another name.</summary>
+/// <summary>
+/// Handles custom kubelet settings in files that will be replaced or no longer used. It warns about the settings that are lost, and keeps
+/// each replaced file under another name.
+/// </summary>
 internal static class KubeletLeftovers
 {
     private const string Script = """
@@ -18,8 +20,8 @@ internal static class KubeletLeftovers
 
     public static string Look(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
-    /// <summary>Keeps the files with settings of their own. Pure.</summary>
-    /// <param name="warnings">Told what is lost, by name.</param>
+    /// <summary>Marks the replaced files that have custom settings, so that a backup is kept. Does not change the host.</summary>
+    /// <param name="warnings">Receives warnings that name the lost settings.</param>
     public static IReadOnlyList<StepChange> Keep(
         IReadOnlyList<StepChange> changes, HostAnswer answer, KubeletOptions options, KubeletSettings settings,
         ICollection<string> warnings)
@@ -38,17 +40,18 @@ internal static class KubeletLeftovers
                 return change;
             }
 
-            // The page's own configuration stays where it is, and is read no more.
+            // The configuration file from the kubeadm guide stays in place, but the kubelet no longer reads it.
             string page = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && page != options.ConfigPath && old.Contains(page, StringComparison.Ordinal))
             {
-                Tell(page, texts[page], "no drop-in names it any more");
+                Tell(page, texts[page], "no drop-in refers to this file any more");
             }
 
-            // Named by its content: a second try keeps the same file, and another one never takes its place. systemd reads *.conf only.
+            // The backup is named after its checksum, so a retry reuses it and other content never overwrites it. systemd reads only
+            // *.conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
-            return Tell(change.Path, old, $"it stays as {kept}")
-                ? change with { KeptAs = kept, Reason = $"{change.Reason}; what is there stays as {kept}" }
+            return Tell(change.Path, old, $"the old file is kept as {kept}")
+                ? change with { KeptAs = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }
                 : change;
         }
 
@@ -57,7 +60,7 @@ internal static class KubeletLeftovers
             string lost = string.Join(", ", KubeletFiles.Lost(text, options, settings));
             if (lost.Length > 0)
             {
-                warnings.Add($"{path} sets {lost}, which the kubelet will no longer be given; {where}. "
+                warnings.Add($"{path} sets {lost}, which the kubelet will no longer use; {where}. "
                     + "To keep a KubeletConfiguration field, add it to kubelet.settings in the topology.");
             }
 

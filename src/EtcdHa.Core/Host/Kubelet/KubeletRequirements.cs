@@ -3,16 +3,16 @@ using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>What a kubelet demands of its host, beside a container runtime, before it starts etcd. Pure.</summary>
+/// <summary>Checks what the kubelet requires of a host, other than a container runtime, to start etcd. Has no side effects.</summary>
 internal static partial class KubeletRequirements
 {
     private const int LongestPodName = 253;
 
-    /// <summary>What the host does not meet: the check it belongs to, and the error of a step that needs it.</summary>
+    /// <summary>Returns the unmet requirements, each with its preflight check and the error that an install step would throw.</summary>
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)
     {
-        // A static pod has its manifest's name and the node's.
+        // A static pod's name is the name in its manifest followed by the node name.
         string? pod = facts.HostName is { } name ? $"etcd-{name.ToLowerInvariant()}" : null;
         if (pod is not null && (pod.Length > LongestPodName || !PodName().IsMatch(pod)))
         {
@@ -30,7 +30,7 @@ internal static partial class KubeletRequirements
             => new(id, [target.HostName, .. arguments]) { Subject = target.Member };
     }
 
-    // An RFC 1123 subdomain, as Kubernetes reads it (apimachinery, IsDNS1123Subdomain).
+    // An RFC 1123 subdomain, as Kubernetes validates it (apimachinery, IsDNS1123Subdomain).
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z", RegexOptions.CultureInvariant)]
     private static partial Regex PodName();
 }

@@ -5,16 +5,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>
-/// The scripts that reload systemd, enable and restart the kubelet's unit, wait until it is up, and then print its state. Up means: the
-/// same main process runs, and it listens on its healthz port, 127.0.0.1:10248. The kubelet opens that port only after it has reached the
-/// container runtime and opened the manifest folder (kubelet <c>cmd/kubelet/app/server.go</c>, <c>run</c>), so this is the proof that it
-/// reads the folder; read from /proc, it needs no program on the host. A kubelet may still end after that: unless something
-/// else will prove it, it must tell that it starts its plugin manager, which comes behind the last start that ends it on failure
-/// (<c>pkg/kubelet/kubelet.go</c>, <c>initializeRuntimeDependentModules</c>), or else have run for three quarters of a second.
+/// <para>The scripts that reload systemd, enable and restart the kubelet, wait until it is up, and print the unit's state.</para>
+/// <para>The kubelet is up when its main process is unchanged and listens on the healthz port, 127.0.0.1:10248. It opens that port only
+/// after it has reached the container runtime and opened the manifest folder (kubelet <c>cmd/kubelet/app/server.go</c>, <c>run</c>). The
+/// port is read from /proc, so the check needs no extra program on the host.</para>
+/// <para>The kubelet can still exit after opening the port. Unless a later check covers that, the script also waits up to 0.75 s for the
+/// kubelet to log the start of its plugin manager, which follows the last startup step that can be fatal (<c>pkg/kubelet/kubelet.go</c>,
+/// <c>initializeRuntimeDependentModules</c>).</para>
 /// </summary>
 internal static class UnitRestart
 {
-    /// <summary>Exit status: it did not come up. Output is then its journal.</summary>
+    /// <summary>The exit code if the kubelet did not start. The script's output is then the kubelet's journal.</summary>
     public const int NotRunning = 70;
 
     private const string Listening = """
@@ -22,7 +23,7 @@ internal static class UnitRestart
 
         """;
 
-    // A port that was open before may be another program's.
+    // If the healthz port was already open before the restart, it may belong to another program, so the port alone is not enough.
     private const string Restart = """
         since=$(date +%s) proof=port
         [ "$later" = 1 ] && ! listening || proof=start
@@ -35,14 +36,16 @@ internal static class UnitRestart
 
     private static string Wait => PosixShell.Uptime + ShellScript.Load("kubelet-wait.sh");
 
-    /// <param name="isEnabled">True when it was just seen to be.</param>
-    /// <param name="isProvenLater">As <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
+    /// <param name="isEnabled">Whether the unit is already known to be enabled.</param>
+    /// <param name="isProvenLater">See <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
     public static string Script(string unit, bool isEnabled, bool isProvenLater)
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isProvenLater ? 1 : 0)}\n" + Listening + Restart;
 
-    /// <summary>It changes nothing, so that the host may be changed meanwhile.</summary>
-    /// <param name="wait">Time allowed to come up once systemctl has returned.</param>
-    /// <param name="restarted">What <see cref="Script"/> printed.</param>
+    /// <summary>
+    /// Returns the script that waits for the kubelet. It is read-only, so other changes to the host can run at the same time.
+    /// </summary>
+    /// <param name="wait">How long to wait for the kubelet after systemctl has returned.</param>
+    /// <param name="restarted">The output of <see cref="Script"/>.</param>
     public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted)
     {
         return StatScript.UnitFunction + Listening + string.Create(

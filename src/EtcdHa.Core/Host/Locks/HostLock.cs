@@ -4,16 +4,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The lock of one host, taken by the first script that changes the host, in the same round trip, and given back in the end. Every such
-/// script finds out first whether the lock is still this run's. Between them a heartbeat keeps it; should that be lost, the lock expires.
+/// The lock of one host. The first script that changes the host acquires the lock in the same round trip, and the run releases it at the
+/// end. Every such script first checks that this run still holds the lock. Between scripts, a heartbeat renews the lock; without heartbeats
+/// the lock expires.
 /// </summary>
-/// <param name="shell">Runs scripts on the host: another one after its connection dropped.</param>
+/// <param name="shell">Returns the host's current shell, which changes after a dropped connection.</param>
 internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDisposable
 {
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
-    // A busy host may need it, and the next command would be refused for as long as the lock is not given back. Who pressed Ctrl+C does not
-    // wait for it.
+    // A busy host may need this long, and the next command is refused until the lock is released. After Ctrl+C, the short timeout applies
+    // instead.
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(20);
 
     private CancellationTokenSource _ending = new();
@@ -23,21 +24,26 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private bool _mayBeHeld;
     private string? _seen;
 
-    /// <summary>Takes in what a look told: how often the host was changed. The first look counts: decisions rest on it, too.</summary>
+    /// <summary>
+    /// Records the host's change counter from a response. Only the first value is kept, because decisions may rely on that response.
+    /// </summary>
     public void Saw(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
-    /// <summary>Takes the lock, or finds that it is still held.</summary>
+    /// <summary>Acquires the lock, or confirms that this run still holds it.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepRuns</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
-        => (await RunAsync(new RemoteScript("take the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
+        => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
-    /// <param name="stages">Directories it stages files in.</param>
+    /// <param name="stages">The directories in which the script creates temporary files.</param>
     /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedMeanwhile, HostStepRuns: nothing was changed.</exception>
     public Task<RemoteOutput> ChangeAsync(RemoteScript script, IEnumerable<string> stages, CancellationToken cancellationToken)
         => RunAsync(script with { Text = HostLockScript.Around(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
-    /// <summary>Where a run was interrupted and nothing is left to do, no script has told of it and cleaned up behind it yet.</summary>
-    /// <param name="openRun">The run that had not come to its end when the host was looked at.</param>
+    /// <summary>
+    /// Acquires the lock in order to report and clean up an interrupted run. This is needed when the current run has nothing to change,
+    /// because normally the first change does both.
+    /// </summary>
+    /// <param name="openRun">The ID of the run that was unfinished when the host was inspected.</param>
     public async Task EndEarlierRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -48,12 +54,12 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // It is not over; its own end is its own affair.
+                // The other run is still active, and will clean up after itself.
             }
         }
     }
 
-    /// <summary>Gives the lock back, if the host still answers; else it expires.</summary>
+    /// <summary>Releases the lock if the host is reachable. Otherwise the lock expires.</summary>
     public async Task ReleaseAsync()
     {
         await _ending.CancelAsync();
@@ -61,7 +67,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         if (_mayBeHeld)
         {
             _mayBeHeld = _isHeld = false;
-            RemoteScript release = Script("give the lock back", HostLockScript.Release(run)) with
+            RemoteScript release = Script("release the lock", HostLockScript.Release(run)) with
             {
                 Timeout = _asked.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
             };
@@ -114,7 +120,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Behind the line that says that the lock was taken and the journal written; null when it never came to that.
+    // Returns the output after the marker line, which confirms that the lock is held and the journal is written; null if there is no
+    // marker.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.Begun + "\n");
@@ -123,7 +130,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         return start == 0 && !all.StartsWith(line) ? null : output with { Output = output.Output[(start + line.Length)..] };
     }
 
-    // A heartbeat that fails is missed by nobody but the next one: whether the lock is still held the next change finds out.
+    // A failed heartbeat is not an error. The next change checks whether the lock is still held.
     private async Task BeatAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(run.Times.Heartbeat);
@@ -131,20 +138,20 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // A heartbeat that has started is not cancelled: the release must not overlap with the stopping of its script.
-                await shell().RunAsync(Script("keep the lock", HostLockScript.Beat(run)), CancellationToken.None);
+                // A heartbeat in progress is not canceled, because stopping its script must not overlap with the release.
+                await shell().RunAsync(Script("renew the lock", HostLockScript.Beat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {
-                // Each further try, also the one that gives the lock back, would be one more failed login, for which accounts are locked.
-                // The lock expires.
-                run.Log.Verbose($"{shell().Host}: no more heartbeats: {e.Message}");
+                // Stop trying and let the lock expire. Every further attempt, including the release, would be another failed authentication
+                // and could lock the account.
+                run.Log.Verbose($"{shell().Host}: stopped sending lock heartbeats: {e.Message}");
                 _mayBeHeld = false;
                 return;
             }
             catch (EtcdHaException)
             {
-                run.Log.Verbose($"{shell().Host}: the host did not answer to a heartbeat.");
+                run.Log.Verbose($"{shell().Host}: the host did not respond to a lock heartbeat.");
             }
         }
     }

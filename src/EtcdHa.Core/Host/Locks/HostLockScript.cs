@@ -3,39 +3,42 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The lock and the journal of a host, as shell text that runs as root. The lock is a file in /run, so that a restart of the host clears
-/// it; it holds who works there and the last sign of life, and changes under an advisory lock (flock) only. While a script changes the host
-/// it holds another one: no other run takes over before the script has ended, whatever became of its workstation. The journal lies on disk
-/// and is replaced whole and synced. Lines of both are fields between bars.
+/// <para>The shell scripts, run as root, that manage a host's lock and journal. Both files consist of lines with fields separated by
+/// '|'.</para>
+/// <para>The lock is a file in /run, so a reboot clears it. It records its holder and the last heartbeat, and is modified only under an
+/// advisory lock (flock). A script that changes the host holds a second flock, so no other run takes over before the script exits, even if
+/// its workstation is gone. The journal is on disk, and is replaced atomically and synced.</para>
 /// </summary>
 internal static class HostLockScript
 {
-    /// <summary>Exit status: another run holds the lock.</summary>
+    /// <summary>The exit code if another run holds the lock.</summary>
     public const int Locked = 90;
 
-    /// <summary>Exit status: this run held the lock and no longer does.</summary>
+    /// <summary>The exit code if this run has lost the lock.</summary>
     public const int Lost = 91;
 
-    /// <summary>Exit status: the host was changed by another run after this one had looked at it.</summary>
+    /// <summary>The exit code if another run changed the host after this run inspected it.</summary>
     public const int ChangedMeanwhile = 92;
 
-    /// <summary>Exit status: a step of a run that has ended still runs.</summary>
+    /// <summary>The exit code if a step of an earlier run is still running.</summary>
     public const int StepRuns = 93;
 
-    /// <summary>Exit status: the host has no flock.</summary>
+    /// <summary>The exit code if the host has no flock command.</summary>
     public const int NoFlock = 94;
 
-    /// <summary>The line behind which a script's own output begins.</summary>
+    /// <summary>The marker line that precedes the wrapped script's own output.</summary>
     public const string Begun = "begun|";
 
-    /// <summary>Goes into every look: how often the host was changed, and a run in the journal that has not come to its end.</summary>
+    /// <summary>
+    /// The script that is added to every host query. It prints the host's change counter and the ID of any unfinished run.
+    /// </summary>
     public const string Look = Changes + """
         changes; printf 'changes|%s\n' "$changes"
         ! [ -f /var/lib/etcdha/run ] || printf 'open|%s\n' "$(sed -n 's/^run|//p' /var/lib/etcdha/run)"
 
         """;
 
-    /// <summary>Prints the lock and every run of the journal, newest last; it changes nothing.</summary>
+    /// <summary>The read-only script that prints the lock and every run in the journal, newest last.</summary>
     public static string Tell => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
@@ -46,13 +49,14 @@ internal static class HostLockScript
 
     private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
 
-    // dash, bash and busybox alike; busybox's flock has no -w.
+    // These functions must work in dash, bash and BusyBox. BusyBox's flock has no -w option.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // What an interrupted run staged lies beside its files, below the directories it named; no script of it runs any more.
+    // Acquiring the lock also removes an interrupted run's temporary files from the directories in its journal. That is safe, because none
+    // of its scripts is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
-    // From 128 on a signal ended it.
+    // An exit code of 128 or more means that a signal stopped the script.
     private const string End = """
 
         )
@@ -67,19 +71,21 @@ internal static class HostLockScript
 
     private const string AddRun = "[ -f \"$journal\" ] || who | write_journal\n";
 
-    /// <summary>Takes the lock, or finds it held already, and does nothing else.</summary>
+    /// <summary>Returns a script that only acquires the lock, or confirms that this run holds it.</summary>
     public static string Acquire(HostRun run, bool isHeld)
         => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{Begun}'\n";
 
-    /// <summary>A script that changes the host, behind the lock and with its beginning and end in the journal.</summary>
-    /// <param name="isHeld">Whether this run knows that it holds the lock: then it must still be there.</param>
-    /// <param name="seen">How often the host had been changed when this run looked at it; null: that does not matter.</param>
-    /// <param name="stages">Directories it may leave a staging directory in, should the host lose its power.</param>
+    /// <summary>
+    /// Wraps a script that changes the host, so that it runs under the lock and its start and end are recorded in the journal.
+    /// </summary>
+    /// <param name="isHeld">Whether this run has already acquired the lock. If so, the script fails unless the run still holds it.</param>
+    /// <param name="seen">The host's change counter when this run inspected the host; null to skip that check.</param>
+    /// <param name="stages">The directories in which a power failure could leave the script's temporary files.</param>
     public static string Around(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // A signal that stops the script lets this shell live until the script has ended: until then nobody takes over.
+        // If a signal stops the script, the outer shell keeps the flock until the script has exited, so no other run takes over early.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
@@ -93,7 +99,7 @@ internal static class HostLockScript
             """ + text + End;
     }
 
-    /// <summary>A sign of life.</summary>
+    /// <summary>Returns the heartbeat script, which renews the lock.</summary>
     public static string Beat(HostRun run) => Variables(run, true, null) + Functions + """
         open_mutex
         [ "$(field "$lock" run)" = "$run" ] || exit 91
@@ -103,7 +109,9 @@ internal static class HostLockScript
 
         """;
 
-    /// <summary>Gives the lock back once no step runs any more. A journal whose last step has ended goes to those that are over.</summary>
+    /// <summary>
+    /// Returns a script that releases the lock once no step is running. It archives the journal if the last step has finished.
+    /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step
         take 8 || exit 93
@@ -117,7 +125,9 @@ internal static class HostLockScript
 
         """;
 
-    /// <summary>Takes the lock away from whoever holds it now, unless a step runs for ten seconds more; prints whose it was.</summary>
+    /// <summary>
+    /// The script that breaks the current lock and prints its holder. It fails if a step is still running after ten seconds.
+    /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0
         meant=$(field "$lock" run) || :

@@ -2,11 +2,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>Who changes a host, and where it is told what was found there. A connection without one only looks.</summary>
+/// <summary>The identity and the log of a run that changes hosts. A session without a run is read-only.</summary>
 internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 {
     public LockTimes Times { get; init; } = LockTimes.Default;
 
-    /// <summary>True once something went wrong that no step's exit code tells: an etcd that did not come back.</summary>
+    /// <summary>Whether the run failed in a way that no step's exit code shows, for example because etcd did not become healthy.</summary>
     public bool HasFailed { get; set; }
 }

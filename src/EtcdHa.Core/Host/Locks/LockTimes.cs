@@ -1,10 +1,12 @@
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>How long a lock lives without a sign of life, in seconds of the host's own uptime: no clock that is set ends it.</summary>
-/// <param name="Heartbeat">Pause between two signs of life.</param>
-/// <param name="Expiry">Time after the last one at which others may take the lock over.</param>
+/// <summary>The timing of a host lock. Expiry is measured in seconds of host uptime, so setting the clock cannot expire a lock.</summary>
+/// <param name="Heartbeat">The interval between two heartbeats.</param>
+/// <param name="Expiry">The time after the last heartbeat at which another run may take over the lock.</param>
 internal sealed record LockTimes(TimeSpan Heartbeat, TimeSpan Expiry)
 {
-    /// <summary>Three heartbeats may be lost; another workstation waits for 40 s at most.</summary>
+    /// <summary>
+    /// The default timing, which tolerates three lost heartbeats. Another workstation waits at most 40 s for an abandoned lock.
+    /// </summary>
     public static LockTimes Default { get; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(40));
 }

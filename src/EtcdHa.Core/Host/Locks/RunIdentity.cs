@@ -3,14 +3,16 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>Who works on a cluster: it stands in the locks and journals of its hosts, for others to read.</summary>
-/// <param name="RunId">Tells runs apart: time and chance, letters, digits and '-' only.</param>
+/// <summary>
+/// The identity of a run. It is written to the hosts' locks and journals, so that other operators can see who changes the cluster.
+/// </summary>
+/// <param name="RunId">A unique ID made of a timestamp and a random suffix. It contains only letters, digits and '-'.</param>
 /// <param name="Owner"><c>user@workstation</c>.</param>
 /// <param name="Cluster">The names of the cluster's members.</param>
-/// <param name="PlanHash">Hash of the plan that is run; empty for a cmdlet that has none.</param>
+/// <param name="PlanHash">The hash of the plan that is run; empty for a cmdlet without a plan.</param>
 internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, string Command, string Cluster, string PlanHash)
 {
-    /// <summary>A run of this process, with an ID of its own.</summary>
+    /// <summary>Creates the identity of a new run in this process, with a unique ID.</summary>
     public static RunIdentity OfThisProcess(string command, DateTimeOffset now) => new(
         now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z-'", CultureInfo.InvariantCulture)
             + Convert.ToHexString(RandomNumberGenerator.GetBytes(4)).ToLowerInvariant(),
@@ -23,6 +25,6 @@ internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, st
     public RunIdentity On(EtcdTopology topology, string planHash = "")
         => this with { Cluster = Plain(string.Join(',', topology.Members.Select(m => m.Name))), PlanHash = Plain(planHash) };
 
-    // A line of a journal holds fields between bars.
+    // Replace '|' and control characters, because journal lines use '|' as the field separator.
     private static string Plain(string text) => new([.. text.Select(c => char.IsControl(c) || c == '|' ? '_' : c).Take(200)]);
 }

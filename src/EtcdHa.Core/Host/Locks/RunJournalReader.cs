@@ -3,11 +3,13 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>Reads what <see cref="HostLockScript"/> prints. What a power cut left odd is passed over, never an error.</summary>
+/// <summary>
+/// Parses the output of <see cref="HostLockScript"/>. Lines that a power failure left malformed are skipped, never an error.
+/// </summary>
 internal static class RunJournalReader
 {
-    /// <summary>Every run of a host, newest first; the holder of the lock among them, whether or not it is in the journal.</summary>
-    /// <param name="answer">What <see cref="HostLockScript.Tell"/> printed.</param>
+    /// <summary>Returns every run on a host, newest first. The lock holder is included even if it is not in the journal.</summary>
+    /// <param name="answer">The output of <see cref="HostLockScript.Tell"/>.</param>
     public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)
     {
         EtcdRunJournal? holder = Holder(answer);
@@ -20,7 +22,7 @@ internal static class RunJournalReader
         return [.. runs.OrderByDescending(r => r.StartedAt)];
     }
 
-    /// <summary>The run that holds the lock; null when nobody does, or its time is over.</summary>
+    /// <summary>Returns the run that holds the lock; null if the host is not locked or the lock has expired.</summary>
     public static EtcdRunJournal? Holder(RemoteAnswer answer)
     {
         Dictionary<string, string> fields = Fields(answer.Values("lock"));
@@ -37,7 +39,7 @@ internal static class RunJournalReader
             : Run(answer.Host, fields, [], EtcdRunState.Running) with { LastHeartbeat = beat, ExpiresAt = expires, IsStepRunning = isBusy };
     }
 
-    /// <summary>The run an interrupted one's journal tells of; null when there is none.</summary>
+    /// <summary>Returns the interrupted run whose journal was found when the lock was acquired; null if there is none.</summary>
     public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
 
     private static IEnumerable<EtcdRunJournal> Journals(RemoteAnswer answer, string name, EtcdRunJournal? holder)
@@ -112,7 +114,7 @@ internal static class RunJournalReader
             Steps = steps,
         };
 
-    // The last line of a name counts.
+    // If a field appears more than once, the last value wins.
     private static Dictionary<string, string> Fields(IEnumerable<string> lines)
     {
         var fields = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -133,7 +135,7 @@ internal static class RunJournalReader
     private static DateTimeOffset Time(long seconds)
         => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
 
-    // No time of a host comes near to the limit, and sums of a few do not overflow.
+    // The cap is far above any real timestamp, and keeps the sum of a few values from overflowing.
     private static long Seconds(string digits)
         => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
             ? Math.Min(seconds, long.MaxValue / 4)

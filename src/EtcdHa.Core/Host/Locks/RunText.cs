@@ -3,15 +3,17 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>What is said of other runs.</summary>
+/// <summary>Builds the errors and warnings about other runs.</summary>
 internal static class RunText
 {
-    /// <summary>Why a script never began, if another run is the reason; null: it is not.</summary>
+    /// <summary>
+    /// Returns the error for a script that did not start because it could not get the host's lock; null for any other result.
+    /// </summary>
     public static EtcdHaException? Refusal(RemoteOutput output)
     {
         string host = output.Host;
         EtcdRunJournal? holder = RunJournalReader.Holder(output.Answer);
-        string lost = holder is null ? "the host was restarted, or the lock was broken" : $"{Who(holder)} took it over";
+        string lost = holder is null ? "the host was rebooted, or the lock was broken" : $"{Who(holder)} took over the lock";
         return output.ExitCode switch
         {
             HostLockScript.Locked when holder is not null => Locked(holder),
@@ -29,7 +31,7 @@ internal static class RunText
         holder.HostName,
         Who(holder),
         Time(holder.LastHeartbeat),
-        holder.IsStepRunning ? "once the step that still runs on the host has ended" : "at " + Time(holder.ExpiresAt))
+        holder.IsStepRunning ? "once the step that is still running on the host has finished" : "at " + Time(holder.ExpiresAt))
     {
         Subject = holder.HostName,
         Holder = holder,
@@ -39,13 +41,13 @@ internal static class RunText
     {
         string how = run.State == EtcdRunState.Stopped ? "was stopped" : "was interrupted";
         string where = run.StepInFlight is { } step
-            ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that began at {Time(step.StartedAt)}"
+            ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
         return $"{run.HostName ?? run.StagingPath}: an earlier run {how}, {where}: {Who(run)}. "
-            + "What it left behind is cleaned up, and this run goes on from there.";
+            + "This run cleans up its temporary files and continues from there.";
     }
 
-    /// <summary>Who, and since when.</summary>
+    /// <summary>Describes a run by its owner, process, command and start time.</summary>
     public static string Who(EtcdRunJournal run) => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 
     private static string Time(DateTimeOffset? time)

@@ -9,7 +9,7 @@ end() {
     trap - EXIT HUP INT TERM
     [ "$mode" != "$leader_test" ] || exit 1
     printf '%s\n' "$2"
-    # Without the record, the other hosts take the backup that failed here.
+    # After a failure on the leader, delete the record so that the other hosts take a backup.
     [ "$1" = 0 ] || [ -z "$is_leader" ] || "$tool" del "$record_key" > /dev/null || :
     rm -f -- "$part"*
     {
@@ -23,12 +23,12 @@ end() {
 last() { printf '%s\n' "$output" | grep . | tail -n 1; }
 field() { printf '%s\n' "$output" | sed -n "s/^\"$1\" : //p" | head -n 1; }
 
-trap 'end 1 "it ended before it was done: see its journal"' EXIT
-trap 'end 1 "it was stopped before it was done"' HUP INT TERM
+trap 'end 1 "the backup exited early; see journalctl -u etcdha-backup"' EXIT
+trap 'end 1 "the backup was stopped before it finished"' HUP INT TERM
 mkdir -p -- "$folder"
 cd -- "$folder"
 
-# Anybody may call a process etcd, also root in a container. Only out of the one that has the member's data open a program may run.
+# Anybody, including root in a container, can name a process etcd. Run etcdctl only from the process that has the member's data open.
 owner=$(stat -L -c %u -- "$data") || owner=0
 db=$(stat -L -c %i:%d -- "$data/member/snap/db") || db=none
 tool=
@@ -40,8 +40,8 @@ for process in /proc/[0-9]*; do
         *" $db "*) tool=$process/root/usr/local/bin/etcdctl ;;
     esac
 done
-[ -n "$tool" ] || end 1 'no etcd runs here'
-[ -x "$tool" ] || end 1 'the container of etcd has no /usr/local/bin/etcdctl'
+[ -n "$tool" ] || end 1 'etcd is not running on this host'
+[ -x "$tool" ] || end 1 'the etcd container has no /usr/local/bin/etcdctl'
 
 for client in $clients; do
     [ ! -r "$pki/$client.key" ] || break
@@ -54,7 +54,7 @@ leader=$(field Leader)
 if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
 if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
     [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
-    # The read is linearizable. If it fails, this member may be behind, like one without a leader.
+    # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
     record=$("$tool" get "$record_key" --print-value-only) || leader=0
     taken=${record#"$leader "}
     case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
@@ -67,22 +67,23 @@ cluster=$(printf %x "$(field ClusterID)")
 revision=$(field Revision)
 size=$(field DBSize)
 
-# etcd itself stops where the disk is full.
+# Do not fill the disk, because etcd stops when its disk is full.
 free=$(($(stat -f -c '%a * %S' .)))
-[ "$free" -gt $((2 * size + reserve)) ] || end 1 "only $free bytes are free in $folder, for a database of $size"
+[ "$free" -gt $((2 * size + reserve)) ] || end 1 "only $free bytes are free in $folder, for a database of $size bytes"
 
 name=$cluster-$(date -u +%Y-%m-%dT%H%M%SZ)-r$revision.db
 output=$("$tool" snapshot save "$part" 2>&1) || end 1 "$(last)"
 size=$(stat -c %s "$part")
 [ "$(head -c -32 "$part" | sha256sum | cut -c1-64)" = "$(tail -c 32 "$part" | od -An -v -tx1 | tr -d ' \n')" ] ||
-    end 1 'the data does not have the checksum that etcd sent with it'
+    end 1 'the snapshot does not match the checksum that etcd sent'
 sha256=$(sha256sum < "$part" | cut -c1-64)
 sync -- "$part"
 mv -f -- "$part" "$name"
 sync -- .
 
-# This one stays, and of the others those with the latest data: a time may come from a clock that was wrong. Higher revisions
-# than a leader's are from before a restore. Without a leader this may be old data, and takes nobody's place.
+# Keep the new backup and the backups with the highest revisions. Timestamps are not used, because the clock may have been wrong.
+# A revision above the current one predates a restore, so it sorts last. Without a leader the new backup may hold stale data, so
+# one more backup is kept.
 [ "$leader" != 0 ] || keep=$((keep + 1))
 printf '%s\n' "$cluster"-*.db | grep -vxF -- "$name" | while IFS= read -r old; do
     r=${old##*-r}

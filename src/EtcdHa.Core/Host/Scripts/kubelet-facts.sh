@@ -49,7 +49,7 @@ containerd_facts() {
 crio_lines() { sed -n -e '/cgroup_manager/p' -e '/pause_image[^_]/p'; }
 crio_facts() {
     settings=$(answer crio status config | crio_lines) || settings=
-    # What is the default stands behind a # there.
+    # "crio config" prints default values as comments.
     [ -n "$settings" ] || settings=$(answer crio config | sed 's/^# *//' | crio_lines) || settings=
     if [ -n "$settings" ]; then printf '%s\n' "$settings"
     else

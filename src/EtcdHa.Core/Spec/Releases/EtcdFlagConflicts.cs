@@ -1,13 +1,18 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>Flags that etcd 3.6 takes under their old name or their new one, but ends at when it gets both (etcd v3.6.8
-/// server/embed/config.go: experimentalFlagMigrationMap, SetFeatureGatesFromExperimentalFlags). An argument carried over from an older
-/// cluster meets kubeadm's own under the new name.</summary>
+/// <summary>
+/// Finds flags that are set under both their old and their new name. etcd 3.6 accepts either name, but exits if it gets both (etcd v3.6.8
+/// server/embed/config.go: experimentalFlagMigrationMap, SetFeatureGatesFromExperimentalFlags). This happens when an argument from an older
+/// cluster collides with a kubeadm default that uses the new name.
+/// </summary>
 internal static class EtcdFlagConflicts
 {
     public const string OldPrefix = "experimental-";
 
-    /// <summary>Old flags that became feature gates (server/features/etcd_features.go); the others only lost their prefix.</summary>
+    /// <summary>
+    /// The experimental flags that became feature gates (server/features/etcd_features.go). The other experimental flags only lost their
+    /// prefix.
+    /// </summary>
     public static IReadOnlyDictionary<string, string> Features { get; } = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["experimental-stop-grpc-service-on-defrag"] = "StopGRPCServiceOnDefrag",
@@ -18,7 +23,7 @@ internal static class EtcdFlagConflicts
         ["experimental-enable-lease-checkpoint-persist"] = "LeaseCheckpointPersist",
     };
 
-    /// <summary>The first flag that is given under both names; null: none.</summary>
+    /// <summary>Returns the first flag that is set under both names, or null if there is no conflict.</summary>
     public static (string Old, string New)? Find(IReadOnlyCollection<EtcdNameValue> arguments)
     {
         foreach (string old in arguments.Select(a => a.Name).Where(n => n.StartsWith(OldPrefix, StringComparison.Ordinal)))

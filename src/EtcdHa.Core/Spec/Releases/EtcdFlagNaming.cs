@@ -1,10 +1,16 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>Names extra arguments as an etcd knows them: 3.6 made feature gates of some experimental flags and took the prefix from the
-/// others, and 3.7 no longer has the old names. What both versions know keeps its name, unless the manifest has the other one.</summary>
+/// <summary>
+/// Renames extra arguments to match an etcd version. etcd 3.6 turned some experimental flags into feature gates and removed the prefix from
+/// the others. etcd 3.7 removed the old names. A name that the version supports is kept, unless the manifest already has the flag's other
+/// name.
+/// </summary>
 internal static class EtcdFlagNaming
 {
-    /// <summary>The same topology with arguments that the etcd of its image knows, as far as they have a name there.</summary>
+    /// <summary>
+    /// Returns the topology with its extra arguments renamed for the etcd version of its image. Arguments without an equivalent are
+    /// unchanged.
+    /// </summary>
     public static EtcdTopology Rename(EtcdTopology topology)
     {
         if (EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is not { } etcd)
@@ -12,7 +18,8 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // An argument replaces kubeadm's of the same name, and a member's the topology's: with feature gates go those that stood there.
+        // A member's argument replaces the topology's argument of the same name, which replaces kubeadm's. So a new feature-gates argument
+        // must also include the gates of the argument that it replaces.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

@@ -2,9 +2,10 @@ using System.Collections.Frozen;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>Which etcd knows which command line flag: a flag it does not know ends it with "flag provided but not defined". Source: the
-/// flags defined in server/etcdmain/config.go and server/embed/config.go at every release tag of etcd-io/etcd from v3.2.0 to
-/// v3.7.1.</summary>
+/// <summary>
+/// The etcd versions that support each command line flag. An unsupported flag makes etcd exit with "flag provided but not defined". Source:
+/// the flags defined in server/etcdmain/config.go and server/embed/config.go at every release tag of etcd-io/etcd from v3.2.0 to v3.7.1.
+/// </summary>
 internal static class EtcdFlags
 {
     public const string FeatureGates = "feature-gates";
@@ -12,7 +13,7 @@ internal static class EtcdFlags
     /// <summary>The flag of the metrics and probe listener.</summary>
     public const string ListenMetricsUrls = "listen-metrics-urls";
 
-    /// <summary>The oldest etcd the table is true for.</summary>
+    /// <summary>The oldest etcd version that the flag table covers.</summary>
     public static Version Oldest { get; } = new(3, 2, 0);
 
     private static readonly FrozenDictionary<string, EtcdVersionSpan> Spans = new Dictionary<string, EtcdVersionSpan>(
@@ -51,7 +52,7 @@ internal static class EtcdFlags
             snapshot-catchup-entries warning-apply-duration warning-unary-request-duration watch-progress-notify-interval
             """),
 
-        // Gone again.
+        // Flags that a later version removed.
         .. Rows("3.2.0", "3.4.0", "ca-file peer-ca-file"),
         .. Rows("3.2.0", "3.5.0", "debug log-output log-package-levels"),
         .. Rows("3.2.0", "3.6.0", """
@@ -80,11 +81,11 @@ internal static class EtcdFlags
         .. Rows("3.6.0", "3.7.0", "experimental-warning-unary-request-duration"),
     ]).ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>The flags that no version has dropped yet, with the one that brought each.</summary>
+    /// <summary>The flags that no version has removed, each with the version that added it.</summary>
     public static IEnumerable<(string Name, Version Since)> Current { get; } =
         [.. Spans.Where(s => s.Value.GoneIn is null).OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => (s.Key, s.Value.Since[0]))];
 
-    /// <summary>The etcd versions that have a flag; null: none known does.</summary>
+    /// <summary>Returns the etcd versions that support a flag, or null if the flag is unknown.</summary>
     public static EtcdVersionSpan? Find(string flag) => Spans.GetValueOrDefault(flag);
 
     private static IEnumerable<KeyValuePair<string, EtcdVersionSpan>> Rows(string since, string? goneIn, string flags)

@@ -6,23 +6,25 @@ namespace EtcdHa.Core.Spec.Releases;
 /// <summary>The etcd image of a topology: <c>&lt;repository&gt;/etcd:&lt;tag&gt;</c>.</summary>
 internal static partial class EtcdImage
 {
-    /// <summary>The image kubeadm writes into the manifest.</summary>
+    /// <summary>Returns the image that kubeadm writes into the manifest.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string For(EtcdTopology topology) =>
         $"{RepositoryOf(topology)}/etcd:{TagOf(topology)}";
 
-    /// <summary>The image repository: the topology's, else the one kubeadm has for the Kubernetes version.</summary>
+    /// <summary>Returns the topology's image repository, or kubeadm's default for the Kubernetes version.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string RepositoryOf(EtcdTopology topology) => topology.ImageRepository
             ?? KubernetesReleases.Of(topology).ImageRepository(KubernetesVersion.Parse(topology.KubernetesVersion).Patch);
 
-    /// <summary>The image tag: the topology's, taken literally, else the one kubeadm has for the Kubernetes version.</summary>
+    /// <summary>Returns the topology's image tag unchanged, or kubeadm's default for the Kubernetes version.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string TagOf(EtcdTopology topology) => topology.ImageTag
             ?? KubernetesReleases.Of(topology).EtcdTag(KubernetesVersion.Parse(topology.KubernetesVersion).Patch);
 
-    /// <summary>The etcd version in a tag, such as 3.6.8 of <c>3.6.8-0</c>; null when the tag does not start with one, as
-    /// <c>latest</c>.</summary>
+    /// <summary>
+    /// Returns the etcd version in a tag, such as 3.6.8 for <c>3.6.8-0</c>. Returns null if the tag does not start with a version, such as
+    /// <c>latest</c>.
+    /// </summary>
     internal static Version? VersionOf(string tag)
     {
         Match match = LeadingVersion().Match(tag);
@@ -30,15 +32,19 @@ internal static partial class EtcdImage
         return match.Success ? new Version(Part(1), Part(2), Part(3)) : null;
     }
 
-    /// <summary>The minor of a version, such as 6 of <c>3.6.8</c>; null where none is told.</summary>
+    /// <summary>Returns the minor version, such as 6 for <c>3.6.8</c>, or null if the text does not start with a version.</summary>
     internal static int? MinorOf(string? version) => VersionOf(version ?? "")?.Minor;
 
-    /// <summary>The etcd version that a whole image names, <c>registry/etcd:3.6.8-0</c>, with or without a digest; null when it names
-    /// none.</summary>
+    /// <summary>
+    /// Returns the etcd version in an image reference such as <c>registry/etcd:3.6.8-0</c>, with or without a digest. Returns null if the
+    /// reference has no version.
+    /// </summary>
     internal static Version? VersionIn(string image) => VersionOf(image.Split('@')[0].Split(':')[^1]);
 
-    /// <summary>Whether kubeadm writes etcd 3.6's flag names. 1.34 and 1.35 decide by the tag as a semantic version (K:
-    /// phases/etcd/local.go getEtcdCommand), so that <c>3.6.0-0</c>, a pre-release of 3.6.0, still gets the old names.</summary>
+    /// <summary>
+    /// Checks whether kubeadm writes the flag names of etcd 3.6. kubeadm 1.34 and 1.35 compare the tag as a semantic version
+    /// (phases/etcd/local.go getEtcdCommand). <c>3.6.0-0</c> counts as a pre-release of 3.6.0, so it still gets the old names.
+    /// </summary>
     internal static bool UsesCurrentFlagNames(KubernetesRelease release, string tag) => release.FlagNames switch
     {
         EtcdFlagNames.Current => true,

@@ -1,47 +1,55 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>What differs between kubeadm's etcd manifests of different versions, apart from image and addresses. The defaults are those of
-/// Kubernetes 1.13; <see cref="EtcdManifestShapes"/> has the history.</summary>
+/// <summary>
+/// The version-specific features of kubeadm's etcd manifest, apart from the image and addresses. The defaults match Kubernetes 1.13.
+/// <see cref="EtcdManifestShapes"/> lists the later changes.
+/// </summary>
 internal sealed record EtcdManifestShape
 {
-    /// <summary>kubeadm's own metrics port (K: constants.EtcdMetricsPort); another one needs an extra argument.</summary>
+    /// <summary>kubeadm's default metrics port (constants.EtcdMetricsPort). Any other port needs an extra argument.</summary>
     public const int KubeadmMetricsPort = 2381;
 
     public EtcdManifestAnnotation Annotation { get; init; } = EtcdManifestAnnotation.CriticalPod;
 
-    /// <summary>False: the liveness probe runs etcdctl in the container, and etcd has no listener for metrics.</summary>
+    /// <summary>Whether etcd has a metrics listener. If false, the liveness probe runs etcdctl in the container.</summary>
     public bool ListensForMetrics { get; init; }
 
-    /// <summary>True: a member with an IPv6 address uses <c>::1</c> as its loopback address. False: every member uses 127.0.0.1.</summary>
+    /// <summary>
+    /// Whether a member with an IPv6 address uses <c>::1</c> as its loopback address. If false, every member uses 127.0.0.1.
+    /// </summary>
     public bool UsesIPv6Loopback { get; init; }
 
     public string LivenessPath { get; init; } = "/health";
 
-    /// <summary>Path of the readiness probe; null: there is none.</summary>
+    /// <summary>The path of the readiness probe, or null if there is no readiness probe.</summary>
     public string? ReadinessPath { get; init; }
 
-    /// <summary>Path of the startup probe; null: there is none, and the liveness probe starts later, with the API's default
-    /// period.</summary>
+    /// <summary>
+    /// The path of the startup probe, or null if there is no startup probe. Without it, the liveness probe starts later and uses the
+    /// Kubernetes default period.
+    /// </summary>
     public string? StartupPath { get; init; }
 
     public bool RequestsResources { get; init; }
     public bool RequestsEphemeralStorage { get; init; }
     public string PriorityClass { get; init; } = "system-cluster-critical";
 
-    /// <summary>True: the class's number is written too, so that the kubelet ends etcd last.</summary>
+    /// <summary>Whether the manifest also sets the numeric priority, so that the kubelet stops etcd last.</summary>
     public bool WritesPriority { get; init; }
 
     public bool SetsSeccompProfile { get; init; }
     public bool ChecksCorruption { get; init; }
     public bool NotifiesWatchProgress { get; init; }
 
-    /// <summary>True: the whole command is sorted by name, then value. False: extra arguments come last, in the order given.</summary>
+    /// <summary>
+    /// Whether all arguments are sorted by name, then by value. If false, extra arguments come last, in the specified order.
+    /// </summary>
     public bool SortsExtraArgs { get; init; } = true;
 
-    /// <summary>True: probes name the port <c>probe-port</c>, and there is no <c>creationTimestamp</c> line.</summary>
+    /// <summary>Whether the probes use the named port <c>probe-port</c>. These manifests also omit <c>creationTimestamp</c>.</summary>
     public bool NamesProbePort { get; init; }
 
-    /// <summary>The default arguments whose names etcd 3.6 changed.</summary>
+    /// <summary>Returns the default arguments that etcd 3.6 renamed.</summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {
         if (ChecksCorruption)
@@ -58,13 +66,13 @@ internal sealed record EtcdManifestShape
     }
 }
 
-/// <summary>The one annotation of the etcd pod.</summary>
+/// <summary>The annotation that kubeadm sets on the etcd pod.</summary>
 internal enum EtcdManifestAnnotation
 {
-    /// <summary>The pod has none.</summary>
+    /// <summary>The pod has no annotation.</summary>
     None,
 
-    /// <summary><c>scheduler.alpha.kubernetes.io/critical-pod</c>, empty.</summary>
+    /// <summary><c>scheduler.alpha.kubernetes.io/critical-pod</c> with an empty value.</summary>
     CriticalPod,
 
     /// <summary><c>kubeadm.kubernetes.io/etcd.advertise-client-urls</c>.</summary>

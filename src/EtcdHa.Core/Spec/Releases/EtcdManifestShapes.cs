@@ -1,36 +1,38 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>How kubeadm's etcd manifest changed, oldest first; each shape is named after the version it came with. Sources: kubeadm's
-/// phases/etcd/local.go and util/staticpod/utils.go, the pull requests of kubernetes/kubernetes named here, and manifests of real clusters
-/// of 1.14.0, 1.16, 1.17, 1.19, 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14.</summary>
+/// <summary>
+/// The history of kubeadm's etcd manifest, oldest first. Each shape is named after the version that introduced it. Sources: kubeadm's
+/// phases/etcd/local.go and util/staticpod/utils.go, the kubernetes/kubernetes pull requests cited below, and manifests from real clusters
+/// of 1.14.0, 1.16, 1.17, 1.19, 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14.
+/// </summary>
 internal static class EtcdManifestShapes
 {
     public static EtcdManifestShape V1_13 { get; } = new();
     public static EtcdManifestShape V1_14 { get; } = V1_13 with { Annotation = EtcdManifestAnnotation.None };
 
-    /// <summary>#81385.</summary>
+    /// <summary>Adds the metrics listener (#81385).</summary>
     public static EtcdManifestShape V1_16 { get; } = V1_14 with { ListensForMetrics = true };
 
-    /// <summary>#85745 and the annotation.</summary>
+    /// <summary>Adds IPv6 loopback (#85745) and the advertise-client-urls annotation.</summary>
     public static EtcdManifestShape V1_18 { get; } =
         V1_16 with { Annotation = EtcdManifestAnnotation.AdvertiseClientUrls, UsesIPv6Loopback = true };
 
-    /// <summary>#90063 and the startup probe.</summary>
+    /// <summary>Changes the priority class (#90063) and adds the startup probe.</summary>
     public static EtcdManifestShape V1_19 { get; } = V1_18 with { StartupPath = "/health", PriorityClass = "system-node-critical" };
 
-    /// <summary>#94479.</summary>
+    /// <summary>Adds resource requests (#94479).</summary>
     public static EtcdManifestShape V1_20 { get; } = V1_19 with { RequestsResources = true, RequestsEphemeralStorage = true };
 
-    /// <summary>1.20.8 (#102704), 1.21.2 (#102705).</summary>
+    /// <summary>Removes the ephemeral storage request, in 1.20.8 (#102704) and 1.21.2 (#102705).</summary>
     public static EtcdManifestShape V1_20_8 { get; } = V1_20 with { RequestsEphemeralStorage = false };
 
-    /// <summary>#100234, #102673.</summary>
+    /// <summary>Adds the seccomp profile and has no ephemeral storage request (#100234, #102673).</summary>
     public static EtcdManifestShape V1_22 { get; } = V1_20_8 with { SetsSeccompProfile = true };
 
-    /// <summary>1.22.10 (#109076), 1.23.7 (#109075), 1.24 (#109074).</summary>
+    /// <summary>Adds the initial corruption check, in 1.22.10 (#109076), 1.23.7 (#109075) and 1.24 (#109074).</summary>
     public static EtcdManifestShape V1_22_10 { get; } = V1_22 with { ChecksCorruption = true };
 
-    /// <summary>#110072, #110744, #111383.</summary>
+    /// <summary>Changes the probe paths and adds watch progress notifications (#110072, #110744, #111383).</summary>
     public static EtcdManifestShape V1_25 { get; } = V1_22_10 with
     {
         LivenessPath = "/health?exclude=NOSPACE&serializable=true",
@@ -38,19 +40,19 @@ internal static class EtcdManifestShapes
         NotifiesWatchProgress = true,
     };
 
-    /// <summary>1.25.12 (#119118), 1.26.7 (#119117), 1.27 (#114338).</summary>
+    /// <summary>Adds the numeric priority, in 1.25.12 (#119118), 1.26.7 (#119117) and 1.27 (#114338).</summary>
     public static EtcdManifestShape V1_25_12 { get; } = V1_25 with { WritesPriority = true };
 
-    /// <summary>#124465.</summary>
+    /// <summary>Switches the probes to /livez and /readyz, and adds a readiness probe (#124465).</summary>
     public static EtcdManifestShape V1_31 { get; } =
         V1_25_12 with { LivenessPath = "/livez", ReadinessPath = "/readyz", StartupPath = "/readyz" };
 
-    /// <summary>#135400: 1.32.12 (#135850), 1.33.8 (#135851).</summary>
+    /// <summary>Stops sorting extra arguments (#135400), in 1.32.12 (#135850) and 1.33.8 (#135851).</summary>
     public static EtcdManifestShape V1_32_12 { get; } = V1_31 with { SortsExtraArgs = false };
 
-    /// <summary>#132776, #132838.</summary>
+    /// <summary>Names the probe port and omits creationTimestamp (#132776, #132838).</summary>
     public static EtcdManifestShape V1_34 { get; } = V1_31 with { NamesProbePort = true };
 
-    /// <summary>#135400: 1.34.4 (#135852), 1.35.1 (#135853), 1.36.</summary>
+    /// <summary>Stops sorting extra arguments (#135400), in 1.34.4 (#135852), 1.35.1 (#135853) and 1.36.</summary>
     public static EtcdManifestShape V1_34_4 { get; } = V1_34 with { SortsExtraArgs = false };
 }

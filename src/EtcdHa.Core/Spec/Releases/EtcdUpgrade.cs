@@ -2,33 +2,37 @@ using System.Collections.Immutable;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>Which version of etcd may follow which in a running cluster: a minor at a time, and some only when every member has a patch
-/// that etcd's upgrade guides name.</summary>
+/// <summary>
+/// The supported version changes for a running etcd cluster. A cluster moves one minor version at a time. Some upgrades require a minimum
+/// patch release on every member, as listed in etcd's upgrade guides.
+/// </summary>
 internal static class EtcdUpgrade
 {
-    /// <summary>The first minor that makes its data fit for the one before (Downgrade API).</summary>
+    /// <summary>The first minor version that can convert its data for the previous minor version (Downgrade API).</summary>
     public const int FirstWithDowngrade = 6;
 
-    /// <summary>The last minor that starts with what clients of etcd 2 left in the data.</summary>
+    /// <summary>The last minor version that starts if the data still contains keys from etcd v2 clients.</summary>
     public const int LastWithV2Store = 5;
 
-    /// <summary>The argument with which etcd 3.6 starts with it, too.</summary>
+    /// <summary>The argument that lets etcd 3.6 start even if the data contains v2 keys.</summary>
     public const string V2StoreWaiver = "--v2-deprecation=write-only-skip-check";
 
-    /// <summary>The first etcd whose etcdutl looks for it.</summary>
+    /// <summary>The first etcd version whose etcdutl can check for v2 keys.</summary>
     public static readonly Version FirstWithV2StoreCheck = new(3, 5, 18);
 
-    // By the minor that follows. etcd.io/docs, upgrading/upgrade_3_6 and upgrade_3_7.
+    // The minimum version from which to upgrade, keyed by target minor version. Source: etcd.io/docs, upgrade_3_6 and upgrade_3_7.
     private static readonly ImmutableDictionary<int, Version> Before = ImmutableDictionary.CreateRange(
     [
         KeyValuePair.Create(6, new Version(3, 5, 32)),
         KeyValuePair.Create(7, new Version(3, 6, 11)),
     ]);
 
-    /// <summary>The shortest way to a version: what all members are brought to, one after the other, the version itself last. Between
-    /// stands the newest patch that kubeadm installs, unless etcd asks for a newer one.</summary>
+    /// <summary>
+    /// Returns the shortest upgrade path: the versions that all members must run in turn, ending with the desired version. Each
+    /// intermediate version is the newest patch release that kubeadm installs, unless etcd requires a newer patch release.
+    /// </summary>
     /// <param name="oldest">The oldest version that a member runs.</param>
-    /// <param name="desired">The version, of the same minor or a newer one.</param>
+    /// <param name="desired">The desired version, with the same or a newer minor version.</param>
     public static IReadOnlyList<Version> Path(Version oldest, Version desired)
     {
         List<Version> way = [];
@@ -46,10 +50,12 @@ internal static class EtcdUpgrade
         return [.. way, desired];
     }
 
-    /// <summary>The way to an older minor, the version itself last: one minor at a time, and only to patches from which the members may
-    /// come back.</summary>
+    /// <summary>
+    /// Returns the downgrade path, ending with the desired version. The path moves one minor version at a time, and uses only intermediate
+    /// versions from which the members can be upgraded again.
+    /// </summary>
     /// <param name="newest">The newest version that a member runs.</param>
-    /// <param name="desired">The version.</param>
+    /// <param name="desired">The desired version.</param>
     public static IReadOnlyList<Version> Rollback(Version newest, Version desired)
         => [.. Path(desired, newest).SkipLast(1).Reverse(), desired];
 }

@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <param name="Since">The first version that has it in each minor to which it came with a patch, ascending; every later minor has
-/// it.</param>
-/// <param name="GoneIn">The first version that has it no more; null: none.</param>
+/// <param name="Since">The versions that added the feature, in ascending order: one for each minor version that received it. All later
+/// minor versions have the feature.</param>
+/// <param name="GoneIn">The version that removed the feature, or null if it was not removed.</param>
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? GoneIn)
 {
-    /// <param name="since">Versions, with a space between.</param>
+    /// <param name="since">Versions separated by spaces.</param>
     public static EtcdVersionSpan Of(string since, string? goneIn) =>
         new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));
 
@@ -15,7 +15,7 @@ internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? Go
         return etcd >= (first ?? Since[^1]) && (GoneIn is null || etcd < GoneIn);
     }
 
-    /// <summary><c>etcd has since 3.4.11 and no more in 3.7.0</c>, for messages.</summary>
+    /// <summary>Returns a fragment for messages, such as <c>etcd added in 3.4.11 and removed in 3.7.0</c>.</summary>
     public override string ToString() =>
-        $"etcd has since {string.Join(" and ", Since)}{(GoneIn is null ? "" : $" and no more in {GoneIn}")}";
+        $"etcd added in {string.Join(" and ", Since)}{(GoneIn is null ? "" : $" and removed in {GoneIn}")}";
 }

@@ -3,8 +3,10 @@ namespace EtcdHa.Core.Spec.Releases;
 /// <summary>kubeadm's preflight check ExternalEtcdVersion, which refuses an external etcd that is too old.</summary>
 internal static class ExternalEtcdMinimum
 {
-    /// <summary>The warning for a control plane whose kubeadm would refuse the topology's etcd. Null if kubeadm accepts the version, or if
-    /// the image tag names no version.</summary>
+    /// <summary>
+    /// Returns a warning if the control plane's kubeadm would reject the topology's etcd version. Returns null if kubeadm accepts the
+    /// version, or if the image tag contains no version.
+    /// </summary>
     /// <param name="kubernetesVersion">The version of the control plane.</param>
     /// <exception cref="EtcdTopologyException">A Kubernetes version is invalid or unknown.</exception>
     public static string? Warning(EtcdTopology topology, string kubernetesVersion)

@@ -14,10 +14,10 @@ internal static class KeyAlgorithmNames
 
     public static IReadOnlyList<string> All { get; } = [.. Names.Select(n => n.Name)];
 
-    /// <summary><c>RSA-2048</c> … <c>ECDSA-P384</c>.</summary>
+    /// <summary>Returns kubeadm's name for the algorithm, such as <c>RSA-2048</c> or <c>ECDSA-P384</c>.</summary>
     public static string KubeadmName(this EtcdKeyAlgorithm algorithm) => Names.Single(n => n.Algorithm == algorithm).Name;
 
-    /// <summary>The algorithm of a name in kubeadm's spelling, or null.</summary>
+    /// <summary>Returns the algorithm with this kubeadm name, or null if the name is unknown.</summary>
     public static EtcdKeyAlgorithm? Find(string name) =>
         Names.Where(n => n.Name == name).Select(n => (EtcdKeyAlgorithm?)n.Algorithm).FirstOrDefault();
 }

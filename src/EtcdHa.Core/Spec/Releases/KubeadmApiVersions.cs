@@ -2,23 +2,25 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>kubeadm's API versions: which one a topology uses, and what it can say in it.</summary>
+/// <summary>Selects the kubeadm API version for a topology, and checks that the API version can express the topology's settings.</summary>
 internal static class KubeadmApiVersions
 {
     /// <summary>The API group, before the slash of <c>apiVersion</c>.</summary>
     public const string Group = "kubeadm.k8s.io";
 
-    /// <summary>The first one with a list of extra arguments, extraEnvs, encryptionAlgorithm, validity periods and timeouts.</summary>
+    /// <summary>
+    /// The first API version with a list of extra arguments, extraEnvs, encryptionAlgorithm, validity periods and timeouts.
+    /// </summary>
     internal const string WithLists = "v1beta4";
 
-    /// <summary>API versions written and read here, oldest first.</summary>
+    /// <summary>The API versions that this module reads and writes, oldest first.</summary>
     public static IReadOnlyList<string> All { get; } = ["v1beta1", "v1beta2", "v1beta3", WithLists];
 
-    /// <summary>The API version of a topology: its own, else the newest that kubeadm of its Kubernetes version reads.</summary>
+    /// <summary>Returns the topology's API version. The default is the newest version that the matching kubeadm supports.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string Of(EtcdTopology topology) => topology.KubeadmApiVersion ?? KubernetesReleases.Of(topology).ApiVersions[^1];
 
-    /// <summary>Refuses an API version that this kubeadm does not read.</summary>
+    /// <summary>Rejects an API version that this kubeadm release does not support.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubeadmApiVersionUnknown</c>, <c>KubeadmApiVersionTooOld</c>,
     /// <c>KubeadmApiVersionTooNew</c>.</exception>
     public static void RequireReadable(string api, KubernetesRelease release)
@@ -39,7 +41,7 @@ internal static class KubeadmApiVersions
         }
     }
 
-    /// <summary>The API version when it is not the one that would be chosen, else null: what a topology file says.</summary>
+    /// <summary>Returns the API version to write to a topology file, or null if the topology uses the default API version.</summary>
     internal static string? Differing(EtcdTopology topology)
     {
         KubernetesRelease? release = KubernetesVersion.TryParse(topology.KubernetesVersion, out KubernetesVersion version)
@@ -48,7 +50,9 @@ internal static class KubeadmApiVersions
         return topology.KubeadmApiVersion == release?.ApiVersions[^1] ? null : topology.KubeadmApiVersion;
     }
 
-    /// <summary>Checks a topology in canonical form: kubeadm reads its API version, and nothing of it would be left out.</summary>
+    /// <summary>
+    /// Checks that kubeadm supports a normalized topology's API version, and that the API version has a field for every setting.
+    /// </summary>
     internal static void Check(EtcdTopology topology, KubernetesRelease release)
     {
         string api = Of(topology);
@@ -62,14 +66,14 @@ internal static class KubeadmApiVersions
         string? repeated = topology.ExtraArgs.GroupBy(a => a.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
         (bool IsWanted, string What, string Instead)[] desired =
         [
-            (topology.KeyAlgorithm != defaults.KeyAlgorithm, "key algorithm " + topology.KeyAlgorithm.KubeadmName(), "take RSA-2048"),
+            (topology.KeyAlgorithm != defaults.KeyAlgorithm, "key algorithm " + topology.KeyAlgorithm.KubeadmName(), "use RSA-2048"),
             (topology.CertificateValidity != defaults.CertificateValidity,
-                "a certificate validity of " + GoDuration.Format(topology.CertificateValidity), "leave it at 8760h"),
+                "a certificate validity of " + GoDuration.Format(topology.CertificateValidity), "keep the default of 8760h"),
             (topology.CaCertificateValidity != defaults.CaCertificateValidity,
-                "a CA validity of " + GoDuration.Format(topology.CaCertificateValidity), "leave it at 87600h"),
+                "a CA validity of " + GoDuration.Format(topology.CaCertificateValidity), "keep the default of 87600h"),
             (topology.ExtraEnvs.Count > 0, "environment variable " + string.Join(" and ", topology.ExtraEnvs.Select(e => e.Name)),
-                "give etcd the flag of the same meaning as an extra argument"),
-            (repeated is not null, $"extra argument {repeated} twice", "give it once; etcd takes the last one"),
+                "pass the equivalent etcd flag as an extra argument"),
+            (repeated is not null, $"the repeated extra argument {repeated}", "specify the argument once (etcd uses the last value)"),
         ];
         if (desired.FirstOrDefault(w => w.IsWanted) is { IsWanted: true } first)
         {

@@ -2,21 +2,21 @@ using System.Collections.Immutable;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>The images of a Kubernetes version, as <c>kubeadm config images list</c> prints them (K: images/images.go).</summary>
+/// <summary>The images of a Kubernetes version, as <c>kubeadm config images list</c> prints them (kubeadm images/images.go).</summary>
 internal static class KubeadmImages
 {
     /// <summary>kubeadm's default image repository before registry.k8s.io; kubernetes/kubernetes#109938.</summary>
     public const string OldRepository = "k8s.gcr.io";
 
-    /// <summary>The first minor whose CoreDNS image lies one folder deeper, in the default repository only.</summary>
+    /// <summary>The first minor version whose CoreDNS image is coredns/coredns. This applies only to the default repository.</summary>
     private const int CoreDnsInFolderFrom = 21;
 
-    /// <summary>The first minor whose list ends with etcd; before, it ended with CoreDNS.</summary>
+    /// <summary>The first minor version that lists the etcd image last. Earlier versions list CoreDNS last.</summary>
     private const int EtcdLastFrom = 29;
 
-    /// <summary>All images, in kubeadm's order; of etcd, what the topology says.</summary>
-    /// <param name="imageRepository">The cluster's image repository; null: kubeadm's default.</param>
-    /// <param name="kubeadm">kubeadm's own version; null: the topology's Kubernetes version.</param>
+    /// <summary>Returns all images in kubeadm's order. The etcd image comes from the topology.</summary>
+    /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
+    /// <param name="kubeadm">The version of kubeadm itself, or null to use the topology's Kubernetes version.</param>
     /// <exception cref="EtcdTopologyException">A version is invalid or unknown.</exception>
     public static ImmutableArray<EtcdContainerImage> All(
         EtcdTopology topology, string? imageRepository = null, KubernetesVersion? kubeadm = null)
@@ -48,7 +48,7 @@ internal static class KubeadmImages
 
     public static bool IsEtcd(EtcdContainerImage image) => image.Repository.EndsWith("/etcd", StringComparison.Ordinal);
 
-    /// <param name="imageRepository">The cluster's image repository; null: kubeadm's default.</param>
+    /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static EtcdContainerImage Etcd(EtcdTopology topology, string? imageRepository = null)
     {

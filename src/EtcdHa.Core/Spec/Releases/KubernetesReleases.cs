@@ -2,14 +2,16 @@ using System.Collections.Immutable;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>The one table of Kubernetes minors, with <see cref="EtcdManifestShapes"/> and, for etcd's side, <see cref="EtcdFlags"/>.
-/// Sources: kubeadm's constants.go, images.go and phases/etcd/local.go of each minor; images by patch from minikube's
+/// <summary>
+/// The table of supported Kubernetes minor versions. Related tables are <see cref="EtcdManifestShapes"/> and <see cref="EtcdFlags"/>.
+/// Sources: kubeadm's constants.go, images.go and phases/etcd/local.go of each minor version; images by patch release from minikube's
 /// constants_kubeadm_images.go (1.16 and newer) and listings of <c>kubeadm config images list</c> (1.13 to 1.15); the golden files of real
 /// kubeadm releases from 1.17 to 1.36; 1.33.13, 1.34.9 and 1.35.6 from runs of the real kubeadm; 1.37 from its constants, its release notes
-/// and a listing of 1.37.1.</summary>
+/// and a listing of 1.37.1.
+/// </summary>
 internal static class KubernetesReleases
 {
-    /// <summary>All minors known, oldest first.</summary>
+    /// <summary>All known minor versions, oldest first.</summary>
     public static ImmutableArray<KubernetesRelease> All { get; } =
     [
         Release(13, 12, null, "3.1", [(0, "1.2.6")], [(0, "3.2.24")], [(0, EtcdManifestShapes.V1_13)]),
@@ -62,15 +64,16 @@ internal static class KubernetesReleases
         Release(37, 1, 0, "3.10.2", [(0, "v1.14.6")], [(0, "3.7.0-0")], [(0, EtcdManifestShapes.V1_34_4)]) with { IsCompared = false },
     ];
 
-    /// <summary>The minors known, for messages: <c>1.31, 1.32, …</c>.</summary>
+    /// <summary>The known minor versions as text for messages: <c>1.31, 1.32, …</c>.</summary>
     public static string Known { get; } = string.Join(", ", All);
 
-    /// <summary>The newest version that was compared with a real kubeadm: what a topology takes that names none.</summary>
+    /// <summary>The newest version that was compared with a real kubeadm. This is a topology's default Kubernetes version.</summary>
     public static string NewestVersion { get; } = All.Last(release => release.IsCompared).Newest.ToString();
 
-    /// <param name="imageTag">etcd's, where it is named: then a minor newer than the table is taken to be like the newest in it, which is
-    /// warned of.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnknown</c>: not in the table; no image is guessed.</exception>
+    /// <param name="imageTag">The etcd image tag, if specified. With a tag, a minor version newer than the table is treated like the newest
+    /// known version. Topology validation warns about this.</param>
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnknown</c>: the version is not in the table, so its etcd image is
+    /// unknown.</exception>
     public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>
         All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor)
             ?? (imageTag is not null && version.Major == 1 && version.Minor > All[^1].Minor ? All[^1] with { Minor = version.Minor } : null)
@@ -80,9 +83,11 @@ internal static class KubernetesReleases
     public static KubernetesRelease Of(EtcdTopology topology)
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
 
-    /// <summary>The etcd image tag one kubeadm has for a Kubernetes version. Its map holds one tag a minor (K:
-    /// constants.SupportedEtcdVersion): the patch release of Kubernetes does not matter, and a newer minor gets the tag of kubeadm's
-    /// own.</summary>
+    /// <summary>
+    /// Returns the etcd image tag that a kubeadm version uses for a Kubernetes version. kubeadm has one tag per minor version
+    /// (constants.SupportedEtcdVersion), so the Kubernetes patch release does not matter. A minor version newer than kubeadm gets the tag
+    /// for kubeadm's own version.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnknown</c>.</exception>
     internal static string EtcdTag(KubernetesVersion kubernetes, KubernetesVersion kubeadm)
     {
@@ -90,7 +95,7 @@ internal static class KubernetesReleases
         return (kubernetes.Minor < kubeadm.Minor ? release.PreviousMinorEtcdTags : release.EtcdTags).At(kubeadm.Patch);
     }
 
-    /// <summary>The newest version of an etcd minor that any kubeadm installs; null if none installs that minor.</summary>
+    /// <summary>Returns the newest patch release of an etcd minor version that any kubeadm installs, or null if there is none.</summary>
     public static Version? NewestEtcd(int minor)
         => All.SelectMany(r => r.EtcdTags).Select(tag => EtcdImage.VersionOf(tag.Tag)).Where(v => v?.Minor == minor).Max();
 

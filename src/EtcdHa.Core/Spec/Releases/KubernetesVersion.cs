@@ -4,12 +4,15 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>A released Kubernetes version. Major, minor and patch are all needed: kubeadm takes <c>v1.36</c> or <c>stable-1</c> for a label
-/// and asks the network what it means today (K: util/version.go), which would make two runs differ.</summary>
+/// <summary>
+/// A released Kubernetes version. Major, minor and patch are all required. kubeadm treats <c>v1.36</c> or <c>stable-1</c> as a label and
+/// resolves it online (util/version.go), so two runs could get different versions.
+/// </summary>
 internal readonly partial record struct KubernetesVersion(int Major, int Minor, int Patch)
 {
     /// <summary>Reads <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
-    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>: not three numbers, or a pre-release.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>: the text does not have three numbers, or is a
+    /// pre-release.</exception>
     public static KubernetesVersion Parse(string text) =>
         TryParse(text, out KubernetesVersion version)
             ? version
@@ -23,10 +26,10 @@ internal readonly partial record struct KubernetesVersion(int Major, int Minor, 
         return match.Success;
     }
 
-    /// <summary>True for 1.<paramref name="minor"/>.<paramref name="patch"/> and every newer version.</summary>
+    /// <summary>Checks whether this version is 1.<paramref name="minor"/>.<paramref name="patch"/> or newer.</summary>
     public bool IsSince(int minor, int patch = 0) => (Major, Minor, Patch).CompareTo((1, minor, patch)) >= 0;
 
-    /// <summary><c>vX.Y.Z</c>, as kubeadm writes it.</summary>
+    /// <summary>Formats the version as kubeadm does: <c>vX.Y.Z</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"v{Major}.{Minor}.{Patch}");
 
     private static int Number(Match match, int group) =>

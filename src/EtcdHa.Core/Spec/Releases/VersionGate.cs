@@ -2,28 +2,29 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>Refuses a Kubernetes version and an etcd image that do not start together: kubeadm writes such a manifest without a word, and
-/// etcd then ends at its first flag it does not know, or the kubelet ends etcd for want of what its probes ask. The facts are in
-/// <see cref="KubernetesReleases"/> (flags, probes and API versions by version and patch), <see cref="EtcdFlags"/>, <see cref="Probes"/>
-/// and <see cref="EtcdAdvisories"/>.</summary>
+/// <summary>
+/// Rejects incompatible combinations of Kubernetes version and etcd image. kubeadm writes such a manifest without a warning. etcd then
+/// exits on an unknown flag, or the kubelet kills etcd because the probes fail. The data is in <see cref="KubernetesReleases"/> (flags,
+/// probes and API versions by release), <see cref="EtcdFlags"/>, <see cref="Probes"/> and <see cref="EtcdAdvisories"/>.
+/// </summary>
 internal static class VersionGate
 {
-    /// <summary>etcd with flags under two names.</summary>
+    /// <summary>The etcd versions that accept both the old and the new names of the renamed flags.</summary>
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
-    /// <summary>What the manifest's probes ask of etcd's image.</summary>
+    /// <summary>The features that the manifest's probes require from the etcd image.</summary>
     private static readonly (Func<EtcdManifestShape, bool> Asks, EtcdVersionSpan Has, string Reason)[] Probes =
     [
         // etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
-            "the manifest's probes ask /livez and /readyz, which"),
+            "the manifest's probes use /livez and /readyz, which"),
 
-        // K: util/staticpod EtcdProbe before kubernetes/kubernetes#81385; Kubernetes' images of etcd 3.6 hold no shell.
+        // kubeadm util/staticpod EtcdProbe before kubernetes/kubernetes#81385. Kubernetes' etcd 3.6 images have no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
-            "the manifest's probe runs a shell in the container, which"),
+            "the manifest's probe needs a shell in the image, which"),
     ];
 
-    /// <summary>Checks a topology in canonical form.</summary>
+    /// <summary>Checks that a normalized topology's etcd image supports the manifest's flags and probes.</summary>
     /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>, <c>ExtraArgUnknownToEtcd</c> or
     /// <c>ExtraArgNamedTwice</c>.</exception>
     public static void Check(EtcdTopology topology, List<string> warnings)
@@ -32,8 +33,8 @@ internal static class VersionGate
         if (EtcdImage.VersionOf(tag) is not Version etcd || etcd < EtcdFlags.Oldest)
         {
             warnings.Add(
-                $"Image tag '{tag}' does not start with an etcd version of {EtcdFlags.Oldest.ToString(2)} or newer: it cannot be checked "
-                    + $"whether that etcd starts with the manifest of Kubernetes {topology.KubernetesVersion}.");
+                $"Image tag '{tag}' does not start with an etcd version of {EtcdFlags.Oldest.ToString(2)} or newer. The image's "
+                + $"compatibility with the manifest of Kubernetes {topology.KubernetesVersion} cannot be checked.");
             return;
         }
 
@@ -43,7 +44,7 @@ internal static class VersionGate
                 EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
-        // Another metrics port than kubeadm's is an extra argument too.
+        // A non-default metrics port also adds an extra argument.
         bool movesMetrics = topology.Members.Any(m => (m.MetricsPort ?? topology.MetricsPort) != EtcdManifestShape.KubeadmMetricsPort);
         string[] moved = movesMetrics ? [EtcdFlags.ListenMetricsUrls] : [];
         foreach (string flag in topology.ExtraArgs.Select(a => a.Name).Concat(moved).Distinct())
@@ -59,22 +60,22 @@ internal static class VersionGate
         warnings.AddRange(EtcdAdvisories.Of(etcd));
     }
 
-    /// <summary>Flags of the manifest that not every etcd has.</summary>
+    /// <summary>Returns the manifest's flags that only some etcd versions support.</summary>
     public static IEnumerable<string> FlagsOf(EtcdTopology topology)
     {
         IEnumerable<string> renamed = DefaultArguments(topology).Select(a => a.Name);
         return ShapeOf(topology).ListensForMetrics ? renamed.Prepend(EtcdFlags.ListenMetricsUrls) : renamed;
     }
 
-    /// <summary>kubeadm's own arguments whose names changed with etcd 3.6.</summary>
+    /// <summary>Returns kubeadm's default arguments that etcd 3.6 renamed.</summary>
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 
-    // An extra argument replaces kubeadm's of the same name.
+    // An extra argument replaces kubeadm's default argument of the same name.
     private static List<EtcdNameValue> Effective(EtcdTopology topology) =>
         [.. topology.ExtraArgs, .. DefaultArguments(topology).Where(d => topology.ExtraArgs.All(e => e.Name != d.Name))];
 
-    /// <summary>Why etcd does not start with kubeadm's manifest; null when it does.</summary>
+    /// <summary>Returns the reason why the etcd image cannot start with kubeadm's manifest, or null if they are compatible.</summary>
     public static string? Conflict(EtcdTopology topology)
     {
         Version etcd = EtcdImage.VersionOf(EtcdImage.TagOf(topology))!;
@@ -94,8 +95,8 @@ internal static class VersionGate
         {
             string? nearest = FieldNames.Nearest(flag, EtcdFlags.Current.Select(f => f.Name));
             warnings.Add(
-                $"Extra argument --{flag}: no etcd from {EtcdFlags.Oldest.ToString(2)} to 3.7 is known to have it, and etcd ends at a "
-                    + "flag it does not know." + (nearest is null ? "" : $" Did you mean --{nearest}?"));
+                $"Extra argument --{flag} is not a known flag of etcd {EtcdFlags.Oldest.ToString(2)} to 3.7. etcd exits if it gets an "
+                + "unknown flag." + (nearest is null ? "" : $" Did you mean --{nearest}?"));
         }
         else if (!span.Holds(etcd))
         {
@@ -107,13 +108,16 @@ internal static class VersionGate
         }
     }
 
-    /// <summary>kubeadm's own image of the same Kubernetes version, and the nearest Kubernetes minor for the same image.</summary>
+    /// <summary>
+    /// Suggests compatible combinations: the same Kubernetes version with kubeadm's default image, and the same image with the closest
+    /// Kubernetes version.
+    /// </summary>
     private static string NearestPairs(EtcdTopology topology)
     {
-        // Of a minor that is newer than the table the image is not known.
+        // The default image is unknown for a minor version that is newer than the table.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
-            : "the image tag that its kubeadm config images list prints";
+            : "the image tag from kubeadm config images list";
         string own = $"Kubernetes {topology.KubernetesVersion} with {tag}";
         KubernetesRelease? nearest = ByDistance(topology)
             .FirstOrDefault(r => Conflict(topology with { KubernetesVersion = r.Newest.ToString() }) is null);

@@ -3,20 +3,22 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Rules of extra etcd arguments and environment variables. Refused is what a field of the topology sets, and what would make the
-/// flags and the pod's volumes disagree: kubeadm mounts its own paths whatever the flags say.</summary>
+/// <summary>
+/// Validates extra etcd arguments and environment variables. It rejects flags that a topology field controls, and paths outside the pod's
+/// volumes. kubeadm mounts the same paths regardless of the flags.
+/// </summary>
 internal static partial class ArgumentRules
 {
     private const string AddressAndPorts = "Set the member's Address and the ports.";
-    private const string Certificates = "Set CertificatesDirectory; the file names in it are kubeadm's.";
+    private const string Certificates = "Set CertificatesDirectory. The file names in that directory are fixed by kubeadm.";
 
-    /// <summary>Flags that are not the operator's to give, and why or what to set instead.</summary>
+    /// <summary>The flags that cannot be extra arguments, each with the reason or the setting to use instead.</summary>
     private static readonly Dictionary<string, string> Owned = new(StringComparer.Ordinal)
     {
         ["name"] = "Set the member's Name.",
         ["data-dir"] = "Set DataDirectory.",
-        ["initial-cluster"] = "It is made from Members.",
-        ["initial-cluster-state"] = "It is 'new' until members are added or removed.",
+        ["initial-cluster"] = "The flag is generated from Members.",
+        ["initial-cluster-state"] = "The flag is set automatically: 'new' before the cluster is bootstrapped, and 'existing' afterward.",
         [MemberArguments.InitialClusterToken] = "Set InitialClusterToken.",
         ["listen-peer-urls"] = AddressAndPorts,
         ["listen-client-urls"] = AddressAndPorts,
@@ -28,18 +30,18 @@ internal static partial class ArgumentRules
         ["peer-cert-file"] = Certificates,
         ["peer-key-file"] = Certificates,
         ["peer-trusted-ca-file"] = Certificates,
-        ["client-cert-auth"] = "Clients must show a certificate: etcd has no other guard.",
-        ["peer-client-cert-auth"] = "Peers must show a certificate: etcd has no other guard.",
-        ["config-file"] = "With a configuration file etcd ignores every flag; give the settings as extra arguments.",
-        ["discovery"] = "The cluster is described by Members.",
-        ["discovery-srv"] = "The cluster is described by Members.",
-        ["force-new-cluster"] = "On every start it would make each member a cluster of its own.",
+        ["client-cert-auth"] = "Clients must present a certificate, because etcd has no other access control.",
+        ["peer-client-cert-auth"] = "Peers must present a certificate, because etcd has no other access control.",
+        ["config-file"] = "etcd ignores all flags when it has a configuration file. Pass the settings as extra arguments.",
+        ["discovery"] = "Discovery is not used. List the members in Members.",
+        ["discovery-srv"] = "Discovery is not used. List the members in Members.",
+        ["force-new-cluster"] = "The flag would turn each member into a separate single-member cluster on every start.",
     };
 
-    /// <summary>Whether a field of the topology sets a flag, so that it cannot be an extra argument with another value.</summary>
+    /// <summary>Checks whether a flag is reserved, so that an extra argument cannot set it to a different value.</summary>
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
-    /// <summary>Checks what the members have in common, then what each has with its own arguments and variables.</summary>
+    /// <summary>Checks the cluster-wide arguments and variables, then the effective settings of each member that has its own.</summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
         ILookup<bool, EtcdMember> members = topology.Members.ToLookup(m => m.ExtraArgs.Count + m.ExtraEnvs.Count > 0);
@@ -61,7 +63,7 @@ internal static partial class ArgumentRules
         warnings.AddRange(ArgumentValues.Differing(topology));
     }
 
-    /// <summary>Checks what can be checked of a member's own arguments and variables without its topology.</summary>
+    /// <summary>Runs the checks on a member's own arguments and variables that do not need the topology.</summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
@@ -90,7 +92,7 @@ internal static partial class ArgumentRules
             CheckPath(argument, topology);
         }
 
-        // A variable says what its flag would.
+        // Check each ETCD_* variable like the flag that it stands for.
         EtcdTopology flags = topology with
         {
             ExtraArgs =
@@ -121,7 +123,7 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Configurations made by hand often repeat what kubeadm's manifest has.
+    // Allow an argument that repeats the value in kubeadm's manifest. Hand-written configurations often do that.
     private static bool IsSetAnyway(EtcdNameValue argument, EtcdTopology topology)
         => SetAnyway(argument.Name, topology) is { } value && argument.Value == value;
 
@@ -168,8 +170,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // etcd: ETCD_DATA_DIR stands for --data-dir, and both at once end it: "conflicting environment variable is shadowed by corresponding
-    // command-line flag" (client pkg/flags).
+    // ETCD_DATA_DIR stands for --data-dir. If both are set, etcd exits with "conflicting environment variable is shadowed by
+    // corresponding command-line flag" (etcd client pkg/flags).
     private static void RefuseShadowed(EtcdTopology topology)
     {
         HashSet<string> flags = [.. topology.ExtraArgs.Select(a => a.Name), .. Owned.Keys, .. ReplaceableFlags(topology)];
@@ -182,7 +184,7 @@ internal static partial class ArgumentRules
         }
     }
 
-    /// <summary>The flag that a variable of etcd stands for; null: none.</summary>
+    /// <summary>Returns the flag that an ETCD_* environment variable stands for, or null for any other variable.</summary>
     internal static string? FlagOf(string? variable) => variable?.StartsWith("ETCD_", StringComparison.Ordinal) == true
         ? variable["ETCD_".Length..].ToLowerInvariant().Replace('_', '-') : null;
 
@@ -193,20 +195,20 @@ internal static partial class ArgumentRules
             return;
         }
 
-        string? reason = variable.Value.Length > 0 ? $"the value '{variable.Value}' is given as well"
+        string? reason = variable.Value.Length > 0 ? $"the variable also has the value '{variable.Value}'"
             : FieldPath().IsMatch(path) ? null
-            : $"'{path}' is not a field the kubelet looks up";
+            : $"'{path}' is not a pod field that the kubelet supports";
         if (reason is not null)
         {
             throw new EtcdTopologyException(EtcdError.ExtraEnvFieldInvalid, variable.Name, reason);
         }
     }
 
-    /// <summary>Flags of kubeadm's manifest that an extra argument may replace.</summary>
+    /// <summary>Returns the flags in kubeadm's manifest that an extra argument may override.</summary>
     private static IEnumerable<string> ReplaceableFlags(EtcdTopology topology) => VersionGate.FlagsOf(topology).Append("snapshot-count");
 
-    // No process takes NUL, no UTF-8 half a pair. The others kubeadm reads, but cannot write into a manifest: its serializer goes through
-    // JSON that go-yaml then refuses ("control characters are not allowed"), or, of U+0085, folds into a space.
+    // Process arguments cannot contain NUL, and UTF-8 cannot encode an unpaired surrogate. kubeadm reads the other characters but cannot
+    // write them to a manifest: go-yaml rejects them ("control characters are not allowed") or, for U+0085, folds them into a space.
     private static bool HasBadCharacter(string? value) =>
         value is null || value.EnumerateRunes().Any(r => r.Value is 0 or (>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF));
 

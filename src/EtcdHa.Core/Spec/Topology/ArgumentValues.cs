@@ -3,13 +3,17 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Values of extra arguments that kubeadm takes, and so does a topology, but etcd does not, or not as they are meant.</summary>
+/// <summary>
+/// Warns about extra argument values that kubeadm and the topology accept, but that etcd rejects or interprets unexpectedly.
+/// </summary>
 internal static class ArgumentValues
 {
     private const string Heartbeat = "heartbeat-interval";
     private const string Election = "election-timeout";
 
-    /// <summary>Flags that take a whole number, and the least that makes sense; 0 is etcd's default, and a quota below it none.</summary>
+    /// <summary>
+    /// Integer flags and their smallest sensible value. 0 selects etcd's default, and a negative quota disables the quota.
+    /// </summary>
     private static readonly Dictionary<string, long> Numbers = new(StringComparer.Ordinal)
     {
         ["quota-backend-bytes"] = 1 << 20,
@@ -22,28 +26,31 @@ internal static class ArgumentValues
         ["max-txn-ops"] = 1,
     };
 
-    /// <summary>A sentence for each such value.</summary>
+    /// <summary>Returns a warning for each problematic value.</summary>
     public static IEnumerable<string> Check(EtcdTopology topology) =>
     [
         .. topology.ExtraArgs.Where(IsNoNumber).Select(a => string.Create(
             CultureInfo.InvariantCulture,
-            $"{a}: etcd wants a whole number there, in bytes or milliseconds, of at least {Numbers[a.Name]}.")),
+            $"{a}: etcd requires an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
         .. Elections(topology),
         .. Repeats(topology),
     ];
 
-    /// <summary>etcd's tuning guide wants both timers the same on all members.</summary>
+    /// <summary>
+    /// Warns if the heartbeat interval or election timeout differs between members. etcd's tuning guide requires equal values.
+    /// </summary>
     public static IEnumerable<string> Differing(EtcdTopology topology)
         => from timer in new[] { Heartbeat, Election }
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
-           select $"{timer} is not the same on all members: that disturbs elections.";
+           select $"{timer} is not the same on all members. Different values can disrupt leader elections.";
 
-    // etcd ends with its usage text, or, with a quota of a few bytes, refuses every write from then on.
+    // With a non-numeric value, etcd prints its usage text and exits. With a quota of a few bytes, etcd rejects every write.
     private static bool IsNoNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));
 
-    // "--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[250ms]": one alone meets the other's default.
+    // etcd exits with "--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[250ms]".
+    // If only one of the flags is set, it is compared with the other flag's default.
     private static IEnumerable<string> Elections(EtcdTopology topology)
     {
         (long heartbeat, long election) = (Milliseconds(topology, Heartbeat) ?? 100, Milliseconds(topology, Election) ?? 1000);
@@ -51,7 +58,8 @@ internal static class ArgumentValues
         {
             yield return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Election} is {election} and {Heartbeat} {heartbeat}: etcd wants the first five times the second, 50000 at most.");
+                $"{Election} is {election} and {Heartbeat} is {heartbeat}. etcd requires an election timeout of at least 5 times the "
+                + $"heartbeat interval, and at most 50000.");
         }
     }
 
@@ -60,7 +68,8 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // etcd takes the last value of its command line, but of feature-gates each (etcd: pkg/featuregate). Some kubeadms sort them.
+    // etcd uses the last value of a repeated flag, but merges all feature-gates values (etcd: pkg/featuregate).
+    // Some kubeadm versions sort the values, which changes which value is last.
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;
@@ -70,8 +79,8 @@ internal static class ArgumentValues
             string others = string.Join(" and ", flag.Distinct().Where(value => value != taken).Select(value => $"'{value}'"));
             if (others.Length > 0 && flag.Key != EtcdFlags.FeatureGates)
             {
-                string why = areSorted ? $", as kubeadm {topology.KubernetesVersion} sorts them" : "";
-                yield return $"{flag.Key} is given more than once: etcd takes '{taken}'{why}; {others} has no effect.";
+                string why = areSorted ? $", because kubeadm {topology.KubernetesVersion} sorts the values" : "";
+                yield return $"{flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored: {others}.";
             }
         }
     }

@@ -2,20 +2,23 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>IDs a member answered with, lower-case hex; null when it did not answer.</summary>
+/// <summary>The IDs that a member reported, in lower-case hex. They are null if the member did not respond.</summary>
 internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? MemberId);
 
-/// <summary>Explains a running cluster whose ID is not the one the topology founds. A cluster keeps the ID of its founding whatever members
-/// are added or removed later, and added members have IDs nobody can compute, so only cluster IDs are compared.</summary>
+/// <summary>
+/// Explains why a running cluster's ID differs from the ID that the topology expects. Only cluster IDs are compared: a cluster keeps its
+/// bootstrap ID when members are added or removed, but the IDs of added members cannot be computed.
+/// </summary>
 internal static class BootstrapIds
 {
-    // 2 to the power of this many candidates are tried; etcd advises 7 members at most.
+    // The search tries 2^n subsets of n members, so n is limited. etcd recommends at most 7 members.
     private const int MostFounders = 12;
 
-    /// <summary>For each answer why it is another cluster's than the topology's; empty where it is not, or where that cannot be
-    /// told.</summary>
-    /// <param name="topology">The topology; while its token is still to be made nothing is compared.</param>
-    /// <returns>One text an answer, in their order.</returns>
+    /// <summary>
+    /// Explains for each member why its cluster ID does not match the topology. The text is empty if the ID matches or cannot be checked.
+    /// </summary>
+    /// <param name="topology">The topology. Nothing is compared if its token has not been generated yet.</param>
+    /// <returns>One text per answer, in the same order.</returns>
     public static IReadOnlyList<string> Explain(EtcdTopology topology, IReadOnlyList<RunningIds> answers)
     {
         string[] running = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct(StringComparer.Ordinal)];
@@ -33,8 +36,10 @@ internal static class BootstrapIds
             : Split(a, founded, answers))];
     }
 
-    /// <summary>Whether a cluster is the topology's: its members, or some of them, founded it with its token, unless it names
-    /// another one.</summary>
+    /// <summary>
+    /// Checks whether a cluster ID belongs to the topology. If the topology records a cluster ID, the IDs must be equal. Otherwise, some or
+    /// all of the topology's members must have bootstrapped the cluster with the topology's token.
+    /// </summary>
     public static bool IsBootstrappedBy(EtcdTopology topology, ulong clusterId)
     {
         if (topology.ClusterId is not null)
@@ -47,39 +52,40 @@ internal static class BootstrapIds
             .Any(chosen => EtcdIds.ClusterId(ids.Where((_, i) => (chosen & (1 << i)) != 0)) == clusterId));
     }
 
-    /// <summary>The rows of a health check with what <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/> says as their
-    /// warnings.</summary>
+    /// <summary>
+    /// Returns the health check rows with the results of <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/> as their warnings.
+    /// </summary>
     public static IEnumerable<EtcdEndpointHealth> Explain(EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows)
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
-    // One cluster answers, founded by other members: an older topology, or data of an older cluster on every host.
+    // All members report the same unexpected cluster ID. Either the topology has changed, or every host has data from an older cluster.
     private static string Another(EtcdTopology topology, RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
     {
-        // With a token of its own, a member ID that can be computed proves the founding: only members left since.
+        // With a unique token, a matching member ID shows that this topology bootstrapped the cluster, and members were removed later.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";
         }
 
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology founds cluster {founded}: the cluster was "
-            + "founded with other members, peer URLs or another initial-cluster-token. That is right when members were removed or moved "
-            + $"since; else {topology.DataDirectory} holds the data of an older cluster.";
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {founded}. The cluster was "
+            + "bootstrapped with different members, peer URLs or initial-cluster-token. This is normal if members were removed or moved "
+            + $"later. Otherwise, {topology.DataDirectory} contains the data of an older cluster.";
     }
 
     private static string LeftOver(EtcdTopology topology, RunningIds answer, string own) =>
-        $"{answer.Member.Name} runs in cluster {answer.ClusterId}, the others in the topology's cluster {own}; etcd logs "
-            + $"\"cluster ID mismatch\". Its {topology.DataDirectory} is left over from another cluster: unless that data is the one that "
-            + "counts, stop the member, move the directory away and start it again.";
+        $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the other members run in the topology's cluster {own}. etcd logs "
+        + $"\"cluster ID mismatch\". The member's {topology.DataDirectory} is left over from another cluster. Unless you need that data, "
+        + "stop the member, move the directory aside and start the member again.";
 
-    // Nothing here tells which of the clusters is the right one.
+    // The members report several cluster IDs, and none matches the topology, so the correct cluster cannot be identified.
     private static string Split(RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);
-        string where = string.Join(", ", others.Select(a => $"{a.Member.Name} in {a.ClusterId}"));
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology founds cluster {founded}; etcd "
-            + "logs \"cluster ID mismatch\". At least one data directory is left over from another cluster: find out which cluster holds "
-            + "the data that counts before any is moved away.";
+        string where = string.Join(", ", others.Select(a => $"{a.Member.Name} runs in {a.ClusterId}"));
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology expects cluster {founded}. etcd "
+            + "logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Find out which cluster has "
+            + "the data that you need before you move any data directory.";
     }
 
     private static bool IsOfFewerFounders(EtcdTopology topology, string clusterId)

@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The SAN lists of <c>etcd.local.serverCertSANs</c> and <c>peerCertSANs</c>: the member's address, as on the page, its DNS name,
-/// then its own, then the topology's, without repeats. kubeadm adds the node name, localhost, 127.0.0.1 and ::1 by itself.</summary>
+/// <summary>
+/// Builds the lists <c>etcd.local.serverCertSANs</c> and <c>peerCertSANs</c>, without duplicates: the member's address (as in the kubeadm
+/// guide), its DNS name, its own SANs, and then the topology's SANs. kubeadm adds the node name, localhost, 127.0.0.1 and ::1 itself.
+/// </summary>
 internal static class CertificateSans
 {
     public static IReadOnlyList<string> Server(EtcdTopology topology, EtcdMember member) =>

@@ -3,11 +3,11 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Rules for the control plane hosts of a topology.</summary>
 internal static class ControlPlaneRules
 {
-    /// <summary>What a command reports when the topology lists no control plane host.</summary>
+    /// <summary>The message that a command reports when the topology lists no control plane hosts.</summary>
     public const string NotListed = "The API servers' client certificate was not checked, because the topology lists no control plane "
         + "hosts. Run Copy-EtcdClientFiles HOST, or add the hosts to controlPlane in the topology file.";
 
-    /// <summary>The control plane hosts; empty when none is listed.</summary>
+    /// <summary>Returns the control plane hosts, or an empty list if none are listed.</summary>
     public static IReadOnlyList<EtcdSshTarget> ControlPlaneHosts(this EtcdTopology topology) => topology.ControlPlane ?? [];
 
     /// <exception cref="EtcdTopologyException"><c>ControlPlaneNotListed</c>.</exception>
@@ -19,17 +19,22 @@ internal static class ControlPlaneRules
         }
     }
 
-    /// <summary>The topology with more control plane hosts. A host that is listed already gets the new SSH settings.</summary>
+    /// <summary>
+    /// Returns the topology with additional control plane hosts. A host that is already listed gets the new SSH settings.
+    /// </summary>
     public static EtcdTopology WithControlPlaneHosts(this EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts) => topology with
     {
         ControlPlane = [.. topology.ControlPlaneHosts().Concat(hosts).GroupBy(h => Endpoint(h, topology)).Select(same => same.Last())],
     };
 
-    /// <summary>The listed host that a target refers to; null when it is not listed.</summary>
+    /// <summary>Returns the listed host that a target refers to, or null if the host is not listed.</summary>
     public static EtcdSshTarget? FindControlPlaneHost(this EtcdTopology topology, EtcdSshTarget target)
         => topology.ControlPlaneHosts().FirstOrDefault(listed => Endpoint(listed, topology) == Endpoint(target, topology));
 
-    /// <summary>Refuses another certificates directory for only some of the hosts: the topology records one for all of them.</summary>
+    /// <summary>
+    /// Rejects a change of the certificates directory for only some hosts, because the topology records one directory for all control plane
+    /// hosts.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>ControlPlaneDirectoryDiffers</c>.</exception>
     public static void RequireOneDirectory(EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts, string directory)
     {

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>What a file need not say: a value that is the default is null.</summary>
+/// <summary>Converts default values to null, so that they are omitted from a file.</summary>
 internal static class Defaults
 {
     public static string? Unless(this string value, string defaultValue) => value == defaultValue ? null : value;

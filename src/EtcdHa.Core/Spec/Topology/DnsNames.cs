@@ -5,17 +5,19 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>The name rules of Kubernetes' API machinery (<c>IsDNS1123Subdomain</c>, <c>IsWildcardDNS1123Subdomain</c>).</summary>
 internal static partial class DnsNames
 {
-    /// <summary>Longest name Kubernetes takes, in characters.</summary>
+    /// <summary>The maximum name length that Kubernetes accepts, in characters.</summary>
     public const int MaxLength = 253;
 
-    /// <summary>RFC 1123 subdomain in lower case, at most 253 characters. Labels are not limited to 63: Kubernetes does not.</summary>
+    /// <summary>
+    /// Checks for a lower-case RFC 1123 subdomain of at most 253 characters. As in Kubernetes, labels may be longer than 63 characters.
+    /// </summary>
     public static bool IsSubdomain(string name) => name.Length is > 0 and <= MaxLength && Subdomain().IsMatch(name);
 
-    /// <summary><c>*.</c> and an RFC 1123 subdomain.</summary>
+    /// <summary>Checks for <c>*.</c> followed by an RFC 1123 subdomain.</summary>
     public static bool IsWildcard(string name) =>
         name.Length <= MaxLength && name.StartsWith("*.", StringComparison.Ordinal) && IsSubdomain(name[2..]);
 
-    /// <summary>The nearest valid name, or null when nothing usable is left.</summary>
+    /// <summary>Returns the closest valid name, or null if no valid name can be derived.</summary>
     public static string? Suggest(string name)
     {
         string lower = NotAllowed().Replace(name.Trim().ToLowerInvariant(), "-");

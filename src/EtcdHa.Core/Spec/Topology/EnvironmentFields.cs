@@ -2,8 +2,10 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Reads and writes <c>extraEnvs</c>, in a topology file as in kubeadm's: a name with a value or with <c>valueFrom.fieldRef</c>.
-/// The other sources of a value are known and refused: the kubelet has no API server to ask when it starts a static pod.</summary>
+/// <summary>
+/// Reads and writes <c>extraEnvs</c> in topology files and kubeadm files. Each variable has a name and either a value or
+/// <c>valueFrom.fieldRef</c>. Other value sources are rejected, because the kubelet has no API server to query when it starts a static pod.
+/// </summary>
 internal static class EnvironmentFields
 {
     public static readonly string[] Variable = ["name", "value", "valueFrom"];
@@ -12,7 +14,9 @@ internal static class EnvironmentFields
 
     private static readonly string[] FieldReference = ["apiVersion", "fieldPath"];
 
-    /// <summary>Reads a variable; a value is needed unless <paramref name="valueIsOptional"/>, as in Kubernetes' own type.</summary>
+    /// <summary>
+    /// Reads a variable. The value is required unless <paramref name="valueIsOptional"/> is true, which matches the Kubernetes API.
+    /// </summary>
     public static EtcdEnvironmentVariable Read(YamlMapReader map, bool valueIsOptional)
     {
         string name = map.RequiredText("name");
@@ -32,7 +36,7 @@ internal static class EnvironmentFields
         if (reference.Text("apiVersion") is string api and not ("v1" or ""))
         {
             throw map.Error(
-                reference.Find("apiVersion")!, EtcdError.TopologyFileValueInvalid, "apiVersion of fieldRef", api, "v1, or leave it out");
+                reference.Find("apiVersion")!, EtcdError.TopologyFileValueInvalid, "apiVersion of fieldRef", api, "v1, or omit the field");
         }
 
         return reference.Text("fieldPath") is { Length: > 0 } path
@@ -42,7 +46,7 @@ internal static class EnvironmentFields
 
     public static EtcdEnvironmentVariable Read(YamlMapReader map) => Read(map, valueIsOptional: false);
 
-    /// <summary>Writes extra arguments and environment variables, both lists of names and values.</summary>
+    /// <summary>Writes the extra arguments and the environment variables, each as a list of names and values.</summary>
     public static void Write(
         YamlLines yaml, int column, IReadOnlyList<EtcdNameValue> arguments, IReadOnlyList<EtcdEnvironmentVariable> variables)
     {

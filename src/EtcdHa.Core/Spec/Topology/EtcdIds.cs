@@ -6,23 +6,28 @@ using System.Text;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Member and cluster IDs of a cluster that bootstraps statically, known before it exists (etcd: server/etcdserver/api/membership,
-/// NewMember and genID). Members added later have a timestamp in their hash and cannot be computed.</summary>
+/// <summary>
+/// Computes the member IDs and the cluster ID of a statically bootstrapped cluster before it exists (etcd:
+/// server/etcdserver/api/membership, NewMember and genID). The IDs of members that are added later cannot be computed, because their hash
+/// includes a timestamp.
+/// </summary>
 internal static class EtcdIds
 {
     /// <summary>etcd's default of <c>--initial-cluster-token</c>.</summary>
     public const string DefaultToken = "etcd-cluster";
 
-    /// <summary>False while the topology's token is still to be made: no ID can be computed then.</summary>
+    /// <summary>Checks whether the IDs can be computed. They cannot be computed until the topology's token has been generated.</summary>
     public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, IsTokenGenerated: true };
 
-    /// <summary>True where the IDs prove who founded a cluster: the topology has a token of its own. With etcd's default every cluster on
-    /// the same addresses has the same IDs.</summary>
+    /// <summary>
+    /// Checks whether the topology has its own token, so that its IDs identify one specific cluster. With etcd's default token, all
+    /// clusters on the same addresses have the same IDs.
+    /// </summary>
     public static bool AreUnique(EtcdTopology topology) => topology.InitialClusterToken is not (null or DefaultToken);
 
-    /// <summary>A member's ID: the first 8 bytes, big endian, of SHA-1 over its sorted peer URLs and the token.</summary>
+    /// <summary>Computes a member ID: the first 8 bytes (big endian) of the SHA-1 of the sorted peer URLs and the token.</summary>
     /// <param name="peerUrls">The member's peer URLs, as in <c>initial-cluster</c>.</param>
-    /// <param name="token">The cluster token; null: etcd's default.</param>
+    /// <param name="token">The cluster token, or null for etcd's default.</param>
     public static ulong MemberId(IEnumerable<string> peerUrls, string? token)
     {
         string hashed = string.Concat(peerUrls.Order(StringComparer.Ordinal)) + (token ?? DefaultToken);
@@ -32,7 +37,9 @@ internal static class EtcdIds
     public static ulong MemberId(EtcdTopology topology, EtcdMember member) =>
         MemberId([member.PeerUrl(topology)], topology.InitialClusterToken);
 
-    /// <summary>The cluster's ID: the first 8 bytes of SHA-1 over the members' IDs, ascending, 8 bytes big endian each.</summary>
+    /// <summary>
+    /// Computes a cluster ID: the first 8 bytes of the SHA-1 of the member IDs in ascending order, each as 8 big-endian bytes.
+    /// </summary>
     public static ulong ClusterId(IEnumerable<ulong> memberIds)
     {
         ulong[] sorted = [.. memberIds.Order()];
@@ -45,18 +52,18 @@ internal static class EtcdIds
         return FirstEightBytesOfHash(bytes);
     }
 
-    /// <summary>The ID that the topology's cluster has, or gets when its members found it.</summary>
+    /// <summary>Returns the topology's recorded cluster ID, or the ID that the cluster gets when its members bootstrap it.</summary>
     public static ulong ClusterId(EtcdTopology topology) => topology.ClusterId is { } id
         ? ulong.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
         : ClusterId(topology.Members.Select(m => MemberId(topology, m)));
 
-    /// <summary>As etcdctl prints an ID: lower-case hex without padding.</summary>
+    /// <summary>Formats an ID as etcdctl does: lower-case hex without padding.</summary>
     public static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <summary>True for an ID as etcdctl prints it.</summary>
+    /// <summary>Checks whether the text is an ID in etcdctl's format.</summary>
     public static bool IsHex(string id)
         => ulong.TryParse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong value) && Hex(value) == id;
 
-    [SuppressMessage("Security", "CA5350", Justification = "etcd's IDs are SHA-1; nothing is protected by it.")]
+    [SuppressMessage("Security", "CA5350", Justification = "etcd derives its IDs with SHA-1. The hash has no security purpose.")]
     private static ulong FirstEightBytesOfHash(byte[] data) => BinaryPrimitives.ReadUInt64BigEndian(SHA1.HashData(data));
 }

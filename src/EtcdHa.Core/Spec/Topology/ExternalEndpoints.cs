@@ -1,12 +1,12 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Compares the endpoints that a control plane was told of with a topology's members. Pure.</summary>
+/// <summary>Compares a control plane's configured etcd endpoints with a topology's members. It has no side effects.</summary>
 internal static class ExternalEndpoints
 {
-    /// <param name="row">What all rows have in common.</param>
-    /// <param name="addresses">What names and addresses stand for where they are used, such as a name or 127.0.0.1 on a member's
-    /// host.</param>
-    /// <returns>A row an endpoint, then one a member that none of them reaches.</returns>
+    /// <param name="row">A template with the values that all result rows share.</param>
+    /// <param name="addresses">The addresses that each endpoint host stands for on the control plane host. For example, a DNS name or
+    /// 127.0.0.1 can stand for a member's address.</param>
+    /// <returns>One row per endpoint, followed by one row for each member that no endpoint refers to.</returns>
     public static IReadOnlyList<EtcdExternalEndpoint> Compare(
         EtcdExternalEndpoint row, IEnumerable<string> endpoints, ILookup<string, string> addresses)
     {
@@ -21,7 +21,7 @@ internal static class ExternalEndpoints
         ];
     }
 
-    /// <summary>The host of an endpoint; null where that cannot be told.</summary>
+    /// <summary>Returns the host in an endpoint URL, or null if the endpoint cannot be parsed.</summary>
     public static string? HostOf(string endpoint) => UrlOf(endpoint)?.IdnHost.Trim('[', ']');
 
     private static EtcdExternalEndpoint Evaluate(EtcdExternalEndpoint row, ILookup<string, string> addresses)

@@ -11,20 +11,20 @@ internal static partial class InitialClusterState
     public const string New = "new";
     public const string Existing = "existing";
 
-    /// <summary>The text as it must be written for a topology: with <c>existing</c> once the cluster has been bootstrapped.</summary>
+    /// <summary>Returns the text to write for a topology. The flag is <c>existing</c> once the cluster has been bootstrapped.</summary>
     public static string For(EtcdTopology topology, string text) => topology.ClusterId is null ? text : With(text, Existing);
 
-    /// <summary>The text with the other value.</summary>
+    /// <summary>Returns the text with the flag switched between <c>new</c> and <c>existing</c>.</summary>
     public static string Opposite(string text) => IsNew(text) ? With(text, Existing) : With(text, New);
 
     public static bool IsNew(string text) => Value().Match(text).Value == New;
 
-    /// <summary>Whether two texts differ in nothing but this flag's value.</summary>
+    /// <summary>Checks whether two texts are equal apart from this flag's value.</summary>
     public static bool AreEquivalent(string one, string? other) => other is not null && With(one, New) == With(other, New);
 
     private static string With(string text, string value) => Value().Replace(text, value);
 
-    // A flag of a manifest, an entry of a map (up to v1beta3), or a name followed by its value (v1beta4).
+    // Matches the value in a manifest flag, in a map entry (up to v1beta3), or in a name and value pair (v1beta4).
     [GeneratedRegex(@"(?<=initial-cluster-state\W+(?:value\W+)?)(?:new|existing)\b")]
     private static partial Regex Value();
 }

@@ -4,14 +4,16 @@ using System.Net.Sockets;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>IP literals as Go's <c>net.ParseIP</c> reads and prints them, so that an address compares and hashes here as it does in etcd.
-/// .NET's own parser is laxer (<c>10.6</c>, <c>0x0a000006</c>, <c>[::1]:80</c>) and prints some IPv6 ranges with a dotted tail.</summary>
+/// <summary>
+/// Parses and formats IP addresses as Go's <c>net.ParseIP</c> does, so that addresses compare and hash as they do in etcd. .NET's parser
+/// accepts more forms (<c>10.6</c>, <c>0x0a000006</c>, <c>[::1]:80</c>) and formats some IPv6 ranges with a dotted suffix.
+/// </summary>
 internal static class IpLiteral
 {
-    /// <summary>Reads a literal without brackets, port or zone.</summary>
+    /// <summary>Parses an IP address without brackets, port or zone.</summary>
     public static bool TryParse(string text, out IPAddress address)
     {
-        // Go refuses leading zeros since 1.17, as some programs read them as octal: an IPv4 address has one form.
+        // Go 1.17 and later reject leading zeros, because some programs read them as octal. So an IPv4 address has only one valid form.
         IPAddress? parsed = !text.Contains(':', StringComparison.Ordinal)
             ? ParseSloppy(text) is { } four && four.ToString() == text ? four : null
             : text.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') && IPAddress.TryParse(text, out IPAddress? six) ? six
@@ -20,7 +22,7 @@ internal static class IpLiteral
         return parsed is not null;
     }
 
-    /// <summary>The canonical text: RFC 5952 for IPv6.</summary>
+    /// <summary>Formats an address in canonical form (RFC 5952 for IPv6).</summary>
     public static string Format(IPAddress address)
     {
         if (address.AddressFamily == AddressFamily.InterNetwork)
@@ -35,11 +37,13 @@ internal static class IpLiteral
         return length < 2 ? Hex(groups) : Hex(groups.Take(start)) + "::" + Hex(groups.Skip(start + length));
     }
 
-    /// <summary>The canonical text of an IP literal, or the text itself when it is none.</summary>
+    /// <summary>Returns the canonical form of an IP address. Any other text is returned unchanged.</summary>
     public static string Canonical(string text) => TryParse(text, out IPAddress address) ? Format(address) : text;
 
-    /// <summary>Reads an address as kubeadm does (k8s.io/utils ParseIPSloppy): four decimal numbers, leading zeros allowed, or IPv6 without
-    /// zone and brackets; an IPv4-mapped IPv6 address is the IPv4 address. Null when it is none.</summary>
+    /// <summary>
+    /// Parses an address as kubeadm does (k8s.io/utils ParseIPSloppy): four decimal numbers with optional leading zeros, or IPv6 without
+    /// zone and brackets. An IPv4-mapped IPv6 address becomes IPv4. Returns null if the text is not an address.
+    /// </summary>
     public static IPAddress? ParseSloppy(string text)
     {
         if (text.Contains(':', StringComparison.Ordinal))

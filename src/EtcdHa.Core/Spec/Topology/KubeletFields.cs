@@ -11,7 +11,7 @@ internal static partial class KubeletFields
     public static readonly string[] Names =
         ["dropInPath", "configPath", "generation", "cgroupDriver", "containerRuntimeEndpoint", "settings"];
 
-    // The module checks the kubelet through its default health endpoint.
+    // These fields are reserved, because the module checks the kubelet through its default health endpoint.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
 
     public static EtcdKubeletOptions Read(YamlMapReader parent) => parent.Map("kubelet", "kubelet", Names) is not { } map ? new() : new()
@@ -62,7 +62,9 @@ internal static partial class KubeletFields
         }
     }
 
-    /// <summary>The fields of the KubeletConfiguration: those of the kubeadm guide in its order, then the additional settings.</summary>
+    /// <summary>
+    /// Returns the KubeletConfiguration fields: those in the kubeadm guide, in the guide's order, followed by the additional settings.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static JsonObject Configuration(string cgroupDriver, string runtimeEndpoint, string manifestDirectory, string? settings)
     {
@@ -85,7 +87,9 @@ internal static partial class KubeletFields
         return fields;
     }
 
-    /// <summary>The additional settings in a host's KubeletConfiguration, as JSON; null if it has none or cannot be read.</summary>
+    /// <summary>
+    /// Returns the additional settings in a host's KubeletConfiguration as JSON, or null if there are none or the text cannot be read.
+    /// </summary>
     public static string? SettingsIn(string configuration)
     {
         try

@@ -2,21 +2,21 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Rules of the URLs that extra arguments have etcd listen on, beside its clients' and peers'.</summary>
+/// <summary>Validates the listen URLs that extra arguments add to a member's client and peer URLs.</summary>
 internal static class ListenerRules
 {
-    /// <param name="topology">With the extra arguments the members have.</param>
-    /// <param name="members">Those that have them.</param>
+    /// <param name="topology">The topology with the effective extra arguments of <paramref name="members"/>.</param>
+    /// <param name="members">The members that use these extra arguments.</param>
     public static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
         warnings.AddRange(MemberListener.GivenUrls(topology).Where(g => MemberListener.Of(g.Flag, g.Url) is null).Select(
-            g => $"{g.Flag}: etcd does not come up with '{g.Url}'; it wants http://address:port, an IP address and no path."));
+            g => $"{g.Flag}: etcd cannot start with '{g.Url}'. Use http://address:port with an IP address and no path."));
         string? metrics = topology.ExtraArgs.LastOrDefault(a => a.Name == EtcdFlags.ListenMetricsUrls)?.Value;
         if (metrics?.StartsWith("https:", StringComparison.Ordinal) == true)
         {
             warnings.Add(
-                "listen-metrics-urls starts with an https URL: the kubelet's probes go there without a client certificate, are refused, "
-                    + "and the kubelet kills etcd. Put an http URL on loopback first.");
+                "listen-metrics-urls starts with an https URL. The kubelet probes that URL without a client certificate, so the probes "
+                + "fail and the kubelet kills etcd. List an http URL on loopback first.");
         }
 
         foreach (EtcdMember member in members)
@@ -25,14 +25,14 @@ internal static class ListenerRules
             {
                 throw new EtcdTopologyException(
                     EtcdError.ExtraArgOwned, EtcdFlags.ListenMetricsUrls,
-                    $"The metrics port of {member} sets it already; give one of the two.");
+                    $"The metrics port of {member} already sets this flag. Specify either the metrics port or the argument.");
             }
 
             CheckTogether(member, topology);
         }
     }
 
-    // To a member with URLs of its own the topology's port says nothing.
+    // The topology's metrics port does not apply to a member that has its own listen-metrics-urls.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);
@@ -44,16 +44,16 @@ internal static class ListenerRules
         List<MemberListener> before = [];
         foreach (MemberListener listener in MemberListener.Of(member, topology))
         {
-            // "listen tcp 10.0.0.6:2381: bind: cannot assign requested address".
+            // etcd would fail with "listen tcp 10.0.0.6:2381: bind: cannot assign requested address".
             if (topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
             {
                 throw new EtcdTopologyException(
                     EtcdError.ExtraArgOwned,
                     listener.Flag,
-                    $"{member} cannot listen on the address of {other}; New-EtcdMember -ExtraArg gives each member its own.");
+                    $"{member} cannot listen on the address of {other}. Set the flag per member with New-EtcdMember -ExtraArg.");
             }
 
-            // "listen tcp 10.0.0.6:2379: bind: address already in use".
+            // etcd would fail with "listen tcp 10.0.0.6:2379: bind: address already in use".
             if (before.Find(b => b.IsInTheWayOf(listener)) is { } taken)
             {
                 string uses = taken.Use == listener.Use

@@ -2,26 +2,34 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The extra arguments of one member: the documented page's seven, then what topology and member add. The kubeadm configuration
-/// and the manifest are both made from this list, so they cannot disagree.</summary>
+/// <summary>
+/// Builds a member's extra arguments: the seven from the kubeadm guide, followed by those from the topology and the member. The kubeadm
+/// configuration and the manifest are both generated from this list, so they always agree.
+/// </summary>
 internal static class MemberArguments
 {
-    /// <summary>The flag whose value keeps one build's members apart from another's.</summary>
+    /// <summary>The flag whose value distinguishes a cluster from earlier clusters on the same addresses.</summary>
     public const string InitialClusterToken = "initial-cluster-token";
 
-    /// <summary>The topology as one member has it: with the member's extra arguments and variables after the others, and in place of those
-    /// of the same name. Both would not do: up to v1beta3 a name has one value, and kubeadm 1.31 sorts them by value.</summary>
+    /// <summary>
+    /// Returns the topology with one member's effective settings. The member's extra arguments and variables come last and replace topology
+    /// entries of the same name. Keeping both would not work: up to v1beta3 a name has only one value, and kubeadm 1.31 sorts duplicates by
+    /// value.
+    /// </summary>
     public static EtcdTopology For(this EtcdTopology topology, EtcdMember member) => topology with
     {
         ExtraArgs = [.. topology.ExtraArgs.Where(a => member.ExtraArgs.All(own => own.Name != a.Name)), .. member.ExtraArgs],
         ExtraEnvs = [.. topology.ExtraEnvs.Where(e => member.ExtraEnvs.All(own => own.Name != e.Name)), .. member.ExtraEnvs],
     };
 
-    /// <summary>The value that a member's extra arguments give a flag; null: none does.</summary>
+    /// <summary>Returns the value of a flag in a member's effective extra arguments, or null if the flag is not set.</summary>
     public static string? ExtraValue(this EtcdMember member, EtcdTopology topology, string flag)
         => topology.For(member).ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value;
 
-    /// <summary>The arguments in the page's order; the token right after <c>initial-cluster-state</c>, the operator's own last.</summary>
+    /// <summary>
+    /// Returns the arguments in the order of the kubeadm guide. The token follows <c>initial-cluster-state</c>, and user-defined arguments
+    /// come last.
+    /// </summary>
     public static IReadOnlyList<EtcdNameValue> Of(EtcdTopology topology, EtcdMember member)
     {
         List<EtcdNameValue> arguments =

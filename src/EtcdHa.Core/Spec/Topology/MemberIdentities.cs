@@ -2,11 +2,11 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>What is known of a cluster's members before it exists.</summary>
+/// <summary>Computes the IDs, URLs and image of a cluster's members before the cluster exists.</summary>
 internal static class MemberIdentities
 {
-    /// <summary>One row a member, in the topology's order.</summary>
-    /// <exception cref="EtcdTopologyException">The Kubernetes version is not known, so that neither is the image.</exception>
+    /// <summary>Returns one row per member, in topology order.</summary>
+    /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the image cannot be determined.</exception>
     public static IReadOnlyList<EtcdMemberIdentity> Of(EtcdTopology topology, string? stagingPath)
     {
         bool areKnown = EtcdIds.AreKnown(topology);

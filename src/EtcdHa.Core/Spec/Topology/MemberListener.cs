@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>An address and port a member listens on.</summary>
 /// <param name="Use"><c>client</c>, <c>peer</c>, <c>metrics</c> or <c>HTTP</c>.</param>
-/// <param name="Flag">The flag that says it.</param>
+/// <param name="Flag">The etcd flag that configures the listener.</param>
 /// <param name="Host">An IP address in canonical form.</param>
 internal sealed record MemberListener(string Use, string Flag, string Host, int Port)
 {
@@ -14,7 +14,7 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
         ["listen-client-http-urls"] = "HTTP",
     };
 
-    /// <summary>Every listener of a member; none of a URL that etcd refuses.</summary>
+    /// <summary>Returns all listeners of a member. URLs that etcd rejects are skipped.</summary>
     public static IEnumerable<MemberListener> Of(EtcdMember member, EtcdTopology topology)
     {
         (string Flag, string Url)[] given = [.. GivenUrls(topology.For(member))];
@@ -28,7 +28,7 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
         ];
     }
 
-    /// <summary>The URLs of listeners that extra arguments give.</summary>
+    /// <summary>Returns the listen URLs that extra arguments set.</summary>
     public static IEnumerable<(string Flag, string Url)> GivenUrls(EtcdTopology topology)
         => from flag in Uses.Keys
            let urls = topology.ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value
@@ -36,15 +36,17 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
            from url in urls.Split(',')
            select (flag, url.Trim());
 
-    /// <summary>The listener of a URL, or null where etcd wants another: "expected IP in URL for binding", "must not contain a
-    /// path".</summary>
+    /// <summary>
+    /// Returns the listener for a URL, or null if etcd rejects the URL ("expected IP in URL for binding", "must not contain a path").
+    /// </summary>
     public static MemberListener? Of(string flag, string url)
         => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")
             ? new(Uses[flag], flag, parsed.IsAddress ? parsed.Host : "127.0.0.1", parsed.Port)
             : null;
 
-    /// <summary>Whether the other one finds its port taken. Go listens on every address of both families where either's unspecified one is
-    /// named.</summary>
+    /// <summary>
+    /// Checks whether two listeners conflict. In Go, a listener on 0.0.0.0 or :: occupies the port on all IPv4 and IPv6 addresses.
+    /// </summary>
     public bool IsInTheWayOf(MemberListener other)
         => Port == other.Port && (Host == other.Host || Host is "0.0.0.0" or "::" || other.Host is "0.0.0.0" or "::");
 }

@@ -4,13 +4,13 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Rules of one member, and of members beside each other.</summary>
+/// <summary>Validates individual members, and checks members for conflicts with each other.</summary>
 internal static class MemberRules
 {
-    /// <summary>The folder of the CA beside the members' folders in the staging layout.</summary>
+    /// <summary>The CA's folder in the staging folder. It is next to the members' folders, so no member can have this name.</summary>
     private const string PkiFolder = "pki";
 
-    /// <summary>Checks a member alone; gives it with canonical addresses.</summary>
+    /// <summary>Validates a single member and returns it with canonical addresses.</summary>
     public static EtcdMember Canonical(EtcdMember member)
     {
         CheckName(member);
@@ -37,7 +37,7 @@ internal static class MemberRules
     {
         RefuseRepeat(topology.Members, m => m.Name, EtcdError.MemberNameDuplicate);
 
-        // Two members on one host would write the same manifest, certificates and data directory, whatever their ports.
+        // Two members on one host would use the same manifest, certificates and data directory, even with different ports.
         RefuseRepeat(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
         RefuseRepeat([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, EtcdError.MemberDnsNameDuplicate);
         RefuseRepeat(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
@@ -46,8 +46,8 @@ internal static class MemberRules
             CheckDistinctPorts(member, topology);
         }
 
-        // etcd and kubeadm would take it, but the page says etcd has no dual stack: each host must reach every other one's
-        // family, so it has an address of that family itself, and all members can be written in one.
+        // etcd and kubeadm accept mixed address families, but the kubeadm guide says that etcd does not support dual stack. Every host
+        // must reach all the others, so it needs an address in their family anyway. One family is therefore enough for all members.
         EtcdMember first = topology.Members[0];
         EtcdMember? other = topology.Members.FirstOrDefault(m => IpLiteral.IsIPv6(m.Address) != IpLiteral.IsIPv6(first.Address));
         if (other is not null)
@@ -81,7 +81,7 @@ internal static class MemberRules
         bool isForeignAddress = IpLiteral.TryParse(name, out _) && IpLiteral.Canonical(member.Address ?? "") != name;
         if (!DnsNames.IsSubdomain(name) || isForeignAddress)
         {
-            // kubeadm lower-cases a node name silently; then --name and initial-cluster of the page no longer match.
+            // Reject upper case too. kubeadm silently lower-cases the node name, which then no longer matches --name and initial-cluster.
             string suggestion = isForeignAddress ? "infra0" : DnsNames.Suggest(name) ?? "infra0";
             throw new EtcdTopologyException(EtcdError.MemberNameInvalid, name, suggestion);
         }
@@ -94,7 +94,7 @@ internal static class MemberRules
 
     private static void CheckDnsName(EtcdMember member)
     {
-        // Go's certificate check compares names as they are; an address belongs into Address, where etcd can listen on it.
+        // Go's certificate check compares names literally. An IP address belongs in Address, which is where etcd listens.
         if (member.DnsName is string name && (!DnsNames.IsSubdomain(name) || IpLiteral.TryParse(name, out _) || name == "localhost"))
         {
             throw new EtcdTopologyException(EtcdError.MemberDnsNameInvalid, member.Name, name);
@@ -112,7 +112,7 @@ internal static class MemberRules
 
         if (address.IsIPv4MappedToIPv6)
         {
-            // Go prints it as IPv4, .NET as IPv6: URLs, SANs and member IDs would not agree.
+            // Go formats a mapped address as IPv4 and .NET formats it as IPv6, so URLs, SANs and member IDs would not match.
             throw new EtcdTopologyException(EtcdError.MemberAddressMapped, member.Name, text, address.MapToIPv4());
         }
 
@@ -131,7 +131,7 @@ internal static class MemberRules
         EtcdTopologyException Refused(EtcdError errorId) => new(errorId, member.Name, text);
     }
 
-    // Go's net.IP.IsGlobalUnicast, which kubeadm asks of advertiseAddress (K: apimachinery's VerifyAPIServerBindAddress).
+    // Same as Go's net.IP.IsGlobalUnicast, which kubeadm requires for advertiseAddress (apimachinery VerifyAPIServerBindAddress).
     private static bool IsGlobalUnicast(IPAddress address)
     {
         if (address.AddressFamily == AddressFamily.InterNetworkV6)

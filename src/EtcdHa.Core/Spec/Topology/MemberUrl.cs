@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>A URL of a listener, its host without brackets and canonical.</summary>
+/// <summary>A parsed listener URL. The host is in canonical form, without brackets.</summary>
 internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
 {
-    /// <summary>False: the host is a DNS name.</summary>
+    /// <summary>Whether the host is an IP address rather than a DNS name.</summary>
     public bool IsAddress => IpLiteral.TryParse(Host, out _);
 
-    /// <summary>One URL of a host and a port, or null.</summary>
+    /// <summary>Parses a single URL with a host and a port. Returns null for any other text.</summary>
     public static MemberUrl? Parse(string text)
     {
         GroupCollection parts = Form().Match(text).Groups;
@@ -16,7 +16,7 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
         return parts[0].Success ? new(parts["scheme"].Value, host, int.Parse(parts["port"].ValueSpan, provider: null)) : null;
     }
 
-    /// <summary>The URL with its host in canonical form; any other text as it is.</summary>
+    /// <summary>Returns the URL with its host in canonical form. Any other text is returned unchanged.</summary>
     public static string Canonical(string text) => Parse(text)?.ToString() ?? text;
 
     public override string ToString() => $"{Scheme}://{EtcdUrls.HostAndPort(Host, Port)}";

@@ -5,10 +5,10 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Rules of what the members have in common: versions, image, paths, certificates, SSH.</summary>
+/// <summary>Validates the cluster-wide settings: versions, image, paths, certificates and SSH.</summary>
 internal static partial class SettingsRules
 {
-    /// <summary>Version with a leading v, paths without a trailing slash. Fails where these cannot be read.</summary>
+    /// <summary>Normalizes the version (leading v) and the paths (no trailing slash). Throws if any of them is invalid.</summary>
     public static EtcdTopology Canonical(EtcdTopology topology) => topology with
     {
         KubernetesVersion = KubernetesVersion.Parse(topology.KubernetesVersion).ToString(),
@@ -19,7 +19,7 @@ internal static partial class SettingsRules
             CanonicalPath("control plane certificates directory", topology.ControlPlaneCertificatesDirectory),
     };
 
-    /// <summary>Checks a topology in canonical form.</summary>
+    /// <summary>Validates the settings of a normalized topology.</summary>
     public static void CheckSettings(EtcdTopology topology, List<string> warnings)
     {
         KubernetesRelease release = KubernetesReleases.Of(topology);
@@ -38,8 +38,11 @@ internal static partial class SettingsRules
         CheckHealthCheckTimeout(topology.HealthCheckTimeout);
     }
 
-    /// <summary>kubeadm's rule (K: apis/kubeadm/validation ValidateCertSANs): an IP, an RFC 1123 subdomain or such a wildcard. IPv6 comes
-    /// back canonical. Octets with leading zeros, which kubeadm reads as decimal and others as octal, are refused.</summary>
+    /// <summary>
+    /// Validates a SAN by kubeadm's rule (apis/kubeadm/validation ValidateCertSANs): an IP address, an RFC 1123 subdomain or a wildcard
+    /// subdomain. Returns IPv6 addresses in canonical form. Rejects octets with leading zeros, which kubeadm reads as decimal and other
+    /// programs read as octal.
+    /// </summary>
     public static string CanonicalSan(string san)
     {
         if (IpLiteral.TryParse(san ?? "", out IPAddress address))
@@ -60,14 +63,14 @@ internal static partial class SettingsRules
         if (KubernetesReleases.All[^1] is var newest && release.Minor > newest.Minor)
         {
             warnings.Add(
-                $"Kubernetes {version} is newer than this module: etcd's manifest and flags and kubeadm's API are taken to be those of "
-                    + $"{newest}.");
+                $"Kubernetes {version} is newer than this module. The etcd manifest, etcd flags and kubeadm API are assumed to match "
+                + $"Kubernetes {newest}.");
         }
         else if (version.Patch > release.CheckedPatch)
         {
             warnings.Add(
-                $"Kubernetes {version} is newer than {release}.{release.CheckedPatch}, the newest patch known; its etcd image is taken to "
-                    + $"be {EtcdImage.For(topology)}.");
+                $"Kubernetes {version} is newer than {release}.{release.CheckedPatch}, the newest known patch release. The etcd image is "
+                + $"assumed to be {EtcdImage.For(topology)}.");
         }
     }
 
@@ -86,7 +89,7 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // The certificates' mount is <directory>/etcd; the kubelet runs every file of the manifest folder.
+        // The directories must not overlap: the pod mounts <certificates>/etcd, and the kubelet runs every file in the manifest folder.
         (string What, string Path)[] directories =
         [
             ("data directory", topology.DataDirectory),
@@ -132,16 +135,16 @@ internal static partial class SettingsRules
         if (topology.CertificateValidity > defaults.CertificateValidity || topology.CaCertificateValidity > defaults.CaCertificateValidity)
         {
             warnings.Add(
-                $"Certificates are valid longer than kubeadm recommends: {GoDuration.Format(defaults.CertificateValidity)} for leaves, "
-                    + $"{GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
+                $"Certificates are valid longer than kubeadm recommends: {GoDuration.Format(defaults.CertificateValidity)} for leaf "
+                + $"certificates, {GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
         }
     }
 
-    // kubeadm divides it by the startup probe's period into a 32-bit number of failures, 1 at least.
+    // kubeadm divides the timeout by the startup probe's period to get failureThreshold, a 32-bit number that must be at least 1.
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
-        string? reason = timeout <= TimeSpan.Zero ? "not positive: the startup probe could not fail even once"
-            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "longer than the startup probe can count"
+        string? reason = timeout <= TimeSpan.Zero ? "not positive, so the startup probe would allow no failures"
+            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "too long for the startup probe's failureThreshold"
             : null;
         if (reason is not null)
         {
@@ -151,9 +154,9 @@ internal static partial class SettingsRules
 
     private static void CheckValidity(string what, TimeSpan validity)
     {
-        string? reason = validity <= TimeSpan.Zero ? "not positive: they would be expired when made"
-            : validity > GoDuration.Max ? "longer than kubeadm can read"
-            : validity.Ticks % TimeSpan.TicksPerSecond != 0 ? "not whole seconds, which is all a certificate holds"
+        string? reason = validity <= TimeSpan.Zero ? "not positive, so certificates would expire immediately"
+            : validity > GoDuration.Max ? "longer than the maximum duration that kubeadm supports"
+            : validity.Ticks % TimeSpan.TicksPerSecond != 0 ? "not a whole number of seconds"
             : null;
         if (reason is not null)
         {
@@ -161,10 +164,10 @@ internal static partial class SettingsRules
         }
     }
 
-    /// <summary>A path on the hosts, absolute and without a trailing slash.</summary>
+    /// <summary>Validates an absolute path on the hosts and removes any trailing slash.</summary>
     public static string CanonicalPath(string what, string path)
     {
-        // kubeadm: "path is not absolute".
+        // kubeadm rejects a relative path with "path is not absolute".
         if (path is null || !path.StartsWith('/'))
         {
             throw new EtcdTopologyException(EtcdError.PathNotAbsolute, what, path) { Subject = path };

@@ -1,6 +1,8 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>What a command changes in the operator's topology file. Each change sets only the fields that the command decided.</summary>
+/// <summary>
+/// The changes that commands make to the user's topology file. Each change sets only the fields that the command is responsible for.
+/// </summary>
 internal static class TopologyChanges
 {
     /// <summary>Records the cluster's identity and one member.</summary>

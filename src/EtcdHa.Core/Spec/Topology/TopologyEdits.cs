@@ -2,10 +2,10 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Topologies whose leaf certificates are to be others than they were.</summary>
+/// <summary>Changes a topology's settings for leaf certificates.</summary>
 internal static class TopologyEdits
 {
-    /// <summary>The topology with more names in the server and peer certificates of some members.</summary>
+    /// <summary>Returns the topology with additional SANs in the server and peer certificates of the specified members.</summary>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public static EtcdTopology WithSans(this EtcdTopology topology, IEnumerable<EtcdMember> members, IEnumerable<string> sans)
     {
@@ -24,8 +24,8 @@ internal static class TopologyEdits
         };
     }
 
-    /// <summary>The topology with another key algorithm. Leaves need not share their CA's.</summary>
-    /// <exception cref="EtcdTopologyException"><c>CipherSuitesWithoutKey</c>: a member's etcd could not use such a key;
+    /// <summary>Returns the topology with a different key algorithm. Leaf certificates do not have to use the CA's algorithm.</summary>
+    /// <exception cref="EtcdTopologyException"><c>CipherSuitesWithoutKey</c>: a member's cipher suites do not support this key type. Also
     /// <c>KubeadmApiVersionCannotSay</c>.</exception>
     public static EtcdTopology WithKeyAlgorithm(this EtcdTopology topology, EtcdKeyAlgorithm algorithm)
     {

@@ -1,22 +1,26 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>A topology as one YAML file to read, write and keep in git. Field names are kubeadm's where it has them. Reading is strict:
-/// kubeadm only warns of a misspelt field and goes on without it, which has cost many a certificate its SANs.</summary>
+/// <summary>
+/// Reads and writes a topology as one YAML file that can be kept in git. Fields use kubeadm's names where kubeadm has an equivalent.
+/// Reading is strict. kubeadm only warns about a misspelled field and ignores it, which often results in certificates with missing SANs.
+/// </summary>
 internal static class TopologyFile
 {
     public const string ApiVersion = "etcdha/v1";
     public const string Kind = "EtcdTopology";
 
-    /// <summary>The value of <c>initialClusterToken</c> that leaves the flag out. Without the field a token is still to be made: the
-    /// topology then has none and <see cref="EtcdTopology.IsTokenGenerated"/> is true.</summary>
+    /// <summary>
+    /// The <c>initialClusterToken</c> value that omits the flag. If the field itself is absent, a token is generated later: the topology
+    /// has no token yet, and <see cref="EtcdTopology.IsTokenGenerated"/> is true.
+    /// </summary>
     public const string NoToken = "none";
 
-    /// <summary>The file name of the JSON Schema beside a topology file.</summary>
+    /// <summary>The name of the JSON Schema file that is written next to a topology file.</summary>
     public const string SchemaFileName = "etcd-topology.schema.json";
 
     private const string SchemaResource = "etcd-topology.schema.json";
 
-    /// <summary>The JSON Schema (draft 2020-12) of the file, for editors.</summary>
+    /// <summary>The JSON Schema (draft 2020-12) of the topology file, for editors.</summary>
     public static string Schema
     {
         get
@@ -27,12 +31,15 @@ internal static class TopologyFile
         }
     }
 
-    /// <summary>Reads a file's structure and types; <see cref="TopologyRules.Validate"/> checks what the values mean.</summary>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: not YAML, or a field unknown, misspelt, given twice, missing or of the
-    /// wrong type. Line and column are set and stand in the message as <c>file(line,column)</c>.</exception>
+    /// <summary>
+    /// Parses a topology file and checks its structure and types. <see cref="TopologyRules.Validate"/> validates the values.
+    /// </summary>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: the text is not YAML, or a field is unknown, misspelled, duplicated,
+    /// missing or of the wrong type. The error has the line and column, and its message shows them as <c>file(line,column)</c>.</exception>
     public static EtcdTopology Read(string yaml, string fileName) => TopologyFileReader.Read(yaml, fileName);
 
-    /// <summary>The file's text: only what differs from the defaults, in a fixed order, with LF. Reading it gives an equal
-    /// topology.</summary>
+    /// <summary>
+    /// Returns the file's text: only non-default values, in a fixed order, with LF line endings. Reading the text yields an equal topology.
+    /// </summary>
     public static string Write(EtcdTopology topology) => TopologyFileWriter.Write(topology);
 }

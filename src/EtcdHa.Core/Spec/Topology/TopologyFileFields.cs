@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The field names of the topology file, by the mapping they stand in. Reader, writer and schema use the same.</summary>
+/// <summary>The field names of each mapping in the topology file. The reader, the writer and the schema use the same names.</summary>
 internal static class TopologyFileFields
 {
     public static readonly string[] Topology =
@@ -29,6 +29,6 @@ internal static class TopologyFileFields
         "connectTimeout", "commandTimeout", "sudoMode", "jumpHost", "allowWeakAlgorithms",
     ];
 
-    /// <summary>A member's <c>ssh</c>, or one of <c>jumpHost</c>, when it is a mapping.</summary>
+    /// <summary>The fields of a member's <c>ssh</c> value or a <c>jumpHost</c> item, in the mapping form.</summary>
     public static readonly string[] SshTarget = ["host", .. Ssh, "hostKeyFingerprint", "configFile"];
 }

@@ -73,7 +73,7 @@ internal static class TopologyFileReader
         };
     }
 
-    // As kubeadm's v1beta4 has them, a list, or as its older versions do, a mapping.
+    // extraArgs can be a list, as in kubeadm's v1beta4, or a mapping, as in older API versions.
     private static IEnumerable<EtcdNameValue> Arguments(YamlMapReader map) => map.Find("extraArgs") is YamlMap free
         ? free.Entries.Select(e => new EtcdNameValue(e.Key.Value, map.Literal(e.Value, $"extra argument {e.Key.Value}")))
         : map.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
@@ -82,7 +82,7 @@ internal static class TopologyFileReader
     private static IEnumerable<EtcdEnvironmentVariable> Variables(YamlMapReader map)
         => map.Maps("extraEnvs", "environment variable", EnvironmentFields.Variable).Select(EnvironmentFields.Read);
 
-    // Of a topology, or of one host.
+    // Reads the SSH options of a topology or of a single host.
     private static T SshOptions<T>(T ssh, YamlMapReader map)
         where T : EtcdSshOptions
     {

@@ -18,7 +18,7 @@ internal sealed class TopologyFileWriter
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = topology.KubernetesVersion };
         _yaml.Line(0, $"# yaml-language-server: $schema={TopologyFile.SchemaFileName}");
-        _yaml.Line(0, "# An etcd cluster as EtcdHa builds it; what is not written here is the default.");
+        _yaml.Line(0, "# An etcd cluster topology for EtcdHa. Omitted fields use their default values.");
         _yaml.Line(0, $"apiVersion: {TopologyFile.ApiVersion}");
         _yaml.Line(0, $"kind: {TopologyFile.Kind}");
         _yaml.Text(0, "name", topology.Name);
@@ -36,7 +36,7 @@ internal sealed class TopologyFileWriter
         _yaml.Duration(0, "caCertificateValidityPeriod", topology.CaCertificateValidity.Unless(defaults.CaCertificateValidity));
         _yaml.Duration(0, "healthCheckTimeout", topology.HealthCheckTimeout.Unless(defaults.HealthCheckTimeout));
 
-        // Without token and not to be made up: the word that says so. To be made up: nothing.
+        // Write "none" if the cluster uses no token. Omit the field if a token will be generated later.
         _yaml.Text(0, "initialClusterToken", topology.InitialClusterToken ?? (topology.IsTokenGenerated ? null : TopologyFile.NoToken));
         _yaml.Flag(0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, IsTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);
@@ -146,7 +146,7 @@ internal sealed class TopologyFileWriter
         _yaml.Text(column, "configFile", target?.ConfigFile);
     }
 
-    // True when [user@]host[:port] says all of it and reads back as the same target.
+    // Checks whether the short form [user@]host[:port] holds all the settings and parses back to the same target.
     private static bool IsPlainText(EtcdSshTarget target)
     {
         try

@@ -2,21 +2,23 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>A topology that keeps every rule, in canonical form, and what is allowed but worth knowing.</summary>
-/// <param name="Topology">The topology: IPv6 canonical, versions with a leading v, paths without a trailing slash.</param>
+/// <summary>A valid, normalized topology with its warnings.</summary>
+/// <param name="Topology">The topology, with canonical IPv6 addresses, versions with a leading v, and paths without a trailing
+/// slash.</param>
 internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings);
 
-/// <summary>The rules a topology must keep so that kubeadm accepts its configuration, etcd starts with its manifest and the members find
-/// each other. Where kubeadm accepts what can only fail later (expired certificates, flags that defeat a mount), it is refused
-/// here.</summary>
+/// <summary>
+/// Validates a topology, so that kubeadm accepts its configuration, etcd starts with its manifest and the members can reach each other. It
+/// also rejects settings that kubeadm accepts but that fail later, such as expired certificates or paths outside the pod's volumes.
+/// </summary>
 internal static partial class TopologyRules
 {
-    /// <summary>etcd's own advice: more members make writes slower, not the cluster safer (etcd FAQ).</summary>
+    /// <summary>etcd's recommended maximum cluster size. More members slow down writes for little extra safety (etcd FAQ).</summary>
     private const int MaxAdvisedMembers = 7;
 
-    /// <summary>Checks a topology and brings it into canonical form.</summary>
-    /// <exception cref="EtcdTopologyException">A rule is broken; each has its own id. The subject is the member's name or the
-    /// value.</exception>
+    /// <summary>Validates and normalizes a topology.</summary>
+    /// <exception cref="EtcdTopologyException">The topology violates a rule. Each rule has its own error ID. The error's subject is the
+    /// member's name or the invalid value.</exception>
     public static ValidatedTopology Validate(EtcdTopology topology)
     {
         if (topology.Members.Count == 0)
@@ -46,8 +48,8 @@ internal static partial class TopologyRules
         return new(canonical, warnings);
     }
 
-    /// <summary>Checks what can be checked of a member alone and brings its addresses into canonical form.</summary>
-    /// <exception cref="EtcdTopologyException">A rule is broken; the subject is the member's name.</exception>
+    /// <summary>Validates a member without its topology, and normalizes its addresses.</summary>
+    /// <exception cref="EtcdTopologyException">The member violates a rule. The error's subject is the member's name.</exception>
     public static EtcdMember ValidateMember(EtcdMember member)
     {
         KubeletFields.Check(member.Kubelet);
@@ -64,14 +66,14 @@ internal static partial class TopologyRules
 
     private static void CheckToken(EtcdTopology topology, List<string> warnings)
     {
-        // A token still to be made (null and generated) is as good as a unique one.
+        // A token that will be generated later (null with IsTokenGenerated) counts as unique.
         if (topology.InitialClusterToken is null)
         {
             if (!topology.IsTokenGenerated)
             {
                 warnings.Add(
-                    "No initial-cluster-token: a rebuild on the same addresses gets the same member and cluster IDs, and a data directory "
-                        + "left over from this cluster can join it.");
+                    "The topology has no initial-cluster-token. A cluster that is rebuilt on the same addresses gets the same member and "
+                    + "cluster IDs, so a leftover data directory from this cluster can join the new cluster.");
             }
         }
         else if (!Token().IsMatch(topology.InitialClusterToken) || topology.InitialClusterToken == TopologyFile.NoToken)
@@ -90,21 +92,24 @@ internal static partial class TopologyRules
         int tolerated = (members - 1) / 2;
         if (members > MaxAdvisedMembers)
         {
-            warnings.Add($"{members} members: etcd advises {MaxAdvisedMembers} at most; each write waits for {(members / 2) + 1} of them.");
+            warnings.Add(
+                $"The cluster has {members} members, but etcd recommends at most {MaxAdvisedMembers}. Each write waits for "
+                + $"{(members / 2) + 1} members.");
         }
 
         if (members % 2 == 0)
         {
             warnings.Add(
-                $"{members} members survive the loss of no more than {members - 1} would ({tolerated}): use an odd number, 3 or 5.");
+                $"A cluster of {members} members has a fault tolerance of {tolerated}, the same as a cluster of {members - 1}. "
+                + "Use an odd number of members, such as 3 or 5.");
         }
         else if (members == 1)
         {
-            warnings.Add("A cluster of one member does not survive its loss: use 3 members or 5.");
+            warnings.Add("A single-member cluster cannot tolerate any failure. Use 3 or 5 members.");
         }
     }
 
-    // Free text to etcd; these characters need no quoting in any file, shell or log it appears in.
+    // etcd accepts any text as a token. These characters are allowed because they never need quoting in a file, shell or log.
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,127}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Token();
 }

@@ -1,14 +1,14 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The secrets that SSH targets of a topology may hold in memory. No file does.</summary>
+/// <summary>Finds and removes the secrets that a topology's SSH targets can hold in memory. Topology files never contain secrets.</summary>
 internal static class TopologySecrets
 {
-    /// <summary>Tells whether any target of a topology holds a password or passphrase.</summary>
+    /// <summary>Checks whether any SSH target in a topology has a password or passphrase.</summary>
     public static bool AreIn(EtcdTopology topology)
         => topology.Members.Any(m => m.SshTarget is EtcdSshTarget target && AreIn(target)) || (topology.Ssh.JumpHost ?? []).Any(AreIn)
             || topology.ControlPlaneHosts().Any(AreIn);
 
-    /// <summary>The same target without its secrets; its jump hosts keep theirs.</summary>
+    /// <summary>Returns the target without its secrets. Its jump hosts keep their secrets.</summary>
     internal static EtcdSshTarget Without(EtcdSshTarget target)
         => target with { Password = null, SudoPassword = null, KeyPassphrase = null };
 

@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Guesses which field a misspelt name means.</summary>
+/// <summary>Suggests the intended field for a misspelled name.</summary>
 internal static class FieldNames
 {
-    /// <summary>The field that <paramref name="name"/> most likely means, or null.</summary>
+    /// <summary>Returns the known field that is closest to <paramref name="name"/>, or null if no field is close enough.</summary>
     public static string? Nearest(string name, IEnumerable<string> known)
     {
         int allowed = Math.Max(1, name.Length / 3);

@@ -4,13 +4,16 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Durations as Go's <c>time.ParseDuration</c> and kubeadm's files write them: <c>8760h</c>, <c>1h30m</c>, <c>1.5s</c>.</summary>
+/// <summary>
+/// Parses and formats durations in the syntax of Go's <c>time.ParseDuration</c> and kubeadm's files: <c>8760h</c>, <c>1h30m</c>,
+/// <c>1.5s</c>.
+/// </summary>
 internal static partial class GoDuration
 {
-    /// <summary>The longest duration Go holds, rounded down to hours: 292 years in nanoseconds.</summary>
+    /// <summary>Go's maximum duration (about 292 years), rounded down to whole hours.</summary>
     public static TimeSpan Max { get; } = TimeSpan.FromHours(2562047);
 
-    /// <summary>Hours, minutes and seconds, each only when it is not zero.</summary>
+    /// <summary>Formats a duration as hours, minutes and seconds, and omits the parts that are zero.</summary>
     public static string Format(TimeSpan value)
     {
         if (value == TimeSpan.Zero)
@@ -18,7 +21,7 @@ internal static partial class GoDuration
             return "0s";
         }
 
-        // Decimal arithmetic: TimeSpan.MinValue has no positive counterpart.
+        // Use decimal, because negating TimeSpan.MinValue would overflow.
         decimal ticks = Math.Abs((decimal)value.Ticks);
         decimal hours = decimal.Floor(ticks / TimeSpan.TicksPerHour);
         decimal minutes = decimal.Floor(ticks % TimeSpan.TicksPerHour / TimeSpan.TicksPerMinute);
@@ -35,8 +38,10 @@ internal static partial class GoDuration
         return text.ToString();
     }
 
-    /// <summary>Reads what <c>time.ParseDuration</c> reads: numbers with or without a fraction, each with a unit, in any order and as often
-    /// as wanted, up to Go's 292 years. A tick is 100 ns: what is finer is cut off.</summary>
+    /// <summary>
+    /// Parses the same syntax as <c>time.ParseDuration</c>: any sequence of numbers, each with an optional fraction and a unit, up to Go's
+    /// limit of 292 years. The result is truncated to 100 ns ticks.
+    /// </summary>
     public static bool TryParse(string text, out TimeSpan value)
     {
         value = TimeSpan.Zero;
@@ -65,10 +70,10 @@ internal static partial class GoDuration
         return true;
     }
 
-    // Go's int64 of nanoseconds has one negative value more than positive ones.
+    // Go stores nanoseconds in an int64, so the smallest duration is -2^63 and the largest is 2^63 - 1.
     private static UInt128 MinMagnitude => (UInt128)1 << 63;
 
-    // Null: more than Go holds.
+    // Returns null if the value exceeds Go's range.
     private static UInt128? Nanoseconds(string number, ulong unit)
     {
         string[] parts = number.Split('.');
@@ -81,7 +86,7 @@ internal static partial class GoDuration
         return sum <= MinMagnitude ? sum : null;
     }
 
-    // By a float, as Go does it, of the digits that fit an integer.
+    // As in Go, use floating-point arithmetic and only as many digits as fit in an integer.
     private static ulong FractionNanoseconds(string digits, ulong unit)
     {
         ulong fraction = 0;
@@ -110,7 +115,7 @@ internal static partial class GoDuration
         _ => 3_600_000_000_000,
     };
 
-    // The micro sign and the Greek letter both.
+    // Microseconds can be written with the micro sign (U+00B5) or the Greek letter mu (U+03BC).
     [GeneratedRegex(
         @"\A[-+]?(0|((?<number>[0-9]+(\.[0-9]*)?|\.[0-9]+)(?<unit>ns|us|\u00B5s|\u03BCs|ms|s|m|h))+)\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

@@ -2,9 +2,11 @@ using System.Text;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Writes one string as go-yaml v2 does, byte for byte: plain if it can, single quotes where an indicator stands in the way,
-/// double quotes where the plain text would mean something else or holds a special character, a literal block for line feeds; folded at the
-/// first space beyond column 80.</summary>
+/// <summary>
+/// Writes a string byte for byte as go-yaml v2 does. The style is plain if possible, single-quoted if the string contains a YAML indicator,
+/// double-quoted if it has special characters or would parse as another type, and a literal block if it has line feeds. Lines are folded at
+/// the first space after column 80.
+/// </summary>
 internal sealed class GoYamlScalar
 {
     private const int BestWidth = 80;
@@ -25,8 +27,8 @@ internal sealed class GoYamlScalar
         _indent = indent;
     }
 
-    /// <summary>The scalar's text, without the line feed after it.</summary>
-    /// <param name="column">The column, from 0, where its first character goes.</param>
+    /// <summary>Returns the scalar's text, without a trailing line feed.</summary>
+    /// <param name="column">The zero-based column of the scalar's first character.</param>
     public static string Format(string value, int column, int indent)
     {
         YamlScalarAnalysis analysis = YamlScalarAnalysis.Of(value);
@@ -189,7 +191,7 @@ internal sealed class GoYamlScalar
             Put(rune.ToString());
         }
 
-        // The line feed at the end of the value is the one the next line starts after.
+        // Remove the value's final line feed, because the caller ends the line.
         if (_text[^1] == '\n')
         {
             _text.Length--;

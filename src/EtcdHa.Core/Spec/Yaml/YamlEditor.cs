@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// key order, quoting, indentation and line endings. The caller verifies the result by reading it.</summary>
 internal sealed partial class YamlEditor
 {
-    // A list item that changed is recognized by the first of these fields that still has its value.
+    // A changed list item is matched to its old version by the first of these fields that is unchanged.
     private static readonly string[] IdentityFields = ["name", "address", "host", "value"];
 
     private readonly List<(int Start, int End, string Text)> _edits = [];
@@ -18,8 +18,8 @@ internal sealed partial class YamlEditor
 
     /// <summary>Returns the edited text.</summary>
     /// <param name="text">The text to edit. Its root is a mapping.</param>
-    /// <param name="before">What the text means now. The text may spell values differently and may include default values.</param>
-    /// <param name="after">What the text should mean, spelled like <paramref name="before"/>.</param>
+    /// <param name="before">The current content as a tree. The text may spell values differently and may include default values.</param>
+    /// <param name="after">The desired content, with values spelled as in <paramref name="before"/>.</param>
     /// <exception cref="YamlTreeException">The text is not YAML, or its layout cannot be edited.</exception>
     public static string Apply(string text, YamlTree before, YamlTree after)
     {
@@ -43,7 +43,7 @@ internal sealed partial class YamlEditor
 
     private static YamlTreeException Uneditable(YamlTree node) => new("the layout cannot be edited", node.Line, node.Column, null);
 
-    // False when the node must be replaced as a whole. No edit has been added then.
+    // Returns false, without adding an edit, if the node must be replaced as a whole.
     private bool TryEdit(YamlTree node, YamlTree? before, YamlTree after, bool inFlow)
     {
         if (before is not null && AreEqual(before, after))
@@ -145,7 +145,7 @@ internal sealed partial class YamlEditor
         return true;
     }
 
-    // For each new item, the index of the old item that it continues, or -1. The indexes ascend.
+    // Returns, for each new item, the index of the matching old item, or -1. The indexes are in ascending order.
     private static int[] Match(IReadOnlyList<YamlTree> before, IReadOnlyList<YamlTree> after)
     {
         Func<YamlTree, YamlTree, bool>[] rules =
@@ -181,7 +181,7 @@ internal sealed partial class YamlEditor
         _edits.Add((position, position, previous < 0 ? text + separator : separator + text));
     }
 
-    // Comment lines between the children stay: they may be about more than the child below them.
+    // Keep comment lines between the children, because a comment may apply to more than the next child.
     private void Remove(YamlTree parent, Child[] children)
     {
         foreach (int i in Enumerable.Range(0, children.Length).Where(i => children[i].IsRemoved))
@@ -232,7 +232,7 @@ internal sealed partial class YamlEditor
 
     private string LineBreak(Child child) => _newline + new string(' ', child.Start - StartOfLine(child.Start));
 
-    // A mapping's entry, or a list's item if the key is null.
+    // Renders a mapping entry, or a list item if the key is null.
     private string Render(YamlTree parent, Child neighbor, YamlScalar? key, YamlTree value)
         => parent.IsFlow ? Flow(key, value) : string.Join(LineBreak(neighbor), Block(key, value));
 
@@ -260,7 +260,7 @@ internal sealed partial class YamlEditor
     private static string Scalar(YamlScalar scalar, bool inFlow)
         => scalar.IsPlain && !(inFlow && scalar.Value.Any(",:?[]{}".Contains)) ? scalar.Value : YamlText.Quoted(scalar.Value);
 
-    // A list of names and values as a mapping; null if it is another kind of list or repeats a name.
+    // Converts a list of names and values to a mapping. Returns null for any other list, or if a name is repeated.
     private static YamlMap? AsMap(YamlList list)
     {
         (YamlScalar Key, YamlTree Value)[] entries =

@@ -6,8 +6,10 @@ using System.Text.Json.Nodes;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Block YAML, line by line, with scalars as <see cref="YamlText"/> has them. A field whose value is null is left out. A list
-/// stands at its key's own column, so that its items' fields are two further in.</summary>
+/// <summary>
+/// Writes block-style YAML line by line, with scalars formatted by <see cref="YamlText"/>. A field whose value is null is omitted. List
+/// items start in the same column as their key, so the fields of an item are indented by two columns.
+/// </summary>
 internal sealed class YamlLines
 {
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -43,7 +45,7 @@ internal sealed class YamlLines
     public void Duration(int column, string key, TimeSpan? value)
         => Text(column, key, value is null ? null : GoDuration.Format(value.Value));
 
-    /// <param name="items">As they are to stand in the file.</param>
+    /// <param name="items">The list items, already formatted as YAML scalars.</param>
     public void List(int column, string key, IReadOnlyCollection<string>? items)
     {
         if (items is not null)

@@ -4,8 +4,9 @@ using System.Text.Json.Nodes;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Reads typed fields of one mapping whose field names are known. An unknown or repeated field is an error when the mapping is
-/// opened, before any value is looked at.</summary>
+/// <summary>
+/// Reads typed fields from a mapping with known field names. The constructor rejects unknown and duplicate fields before any value is read.
+/// </summary>
 internal sealed class YamlMapReader
 {
     private readonly string _fileName;
@@ -13,8 +14,8 @@ internal sealed class YamlMapReader
     private readonly bool _goYaml;
     private readonly Dictionary<string, YamlTree> _fields = new(StringComparer.Ordinal);
 
-    /// <param name="goYaml">True: values are read as kubeadm does: a field without a value is not there, and the words and numbers of YAML
-    /// 1.1 (<c>yes</c>, <c>0x10</c>) are no texts.</param>
+    /// <param name="goYaml">Whether to read values as kubeadm does: a field without a value counts as absent, and YAML 1.1 Booleans and
+    /// numbers (<c>yes</c>, <c>0x10</c>) are not strings.</param>
     public YamlMapReader(string fileName, string what, YamlTree node, IReadOnlyList<string> known, bool goYaml = false)
     {
         (_fileName, _what, _goYaml, Node) = (fileName, what, goYaml, node);
@@ -40,8 +41,9 @@ internal sealed class YamlMapReader
 
     public YamlTree Node { get; }
 
-    /// <summary>What is read of a file's text.</summary>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileSyntax</c>: it is not the YAML wanted.</exception>
+    /// <summary>Runs a parse function and converts YAML errors to topology errors with the file name and position.</summary>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileSyntax</c>: the text is not valid YAML or uses unsupported YAML
+    /// features.</exception>
     public static T Parsed<T>(string fileName, Func<T> parse)
     {
         try
@@ -58,13 +60,13 @@ internal sealed class YamlMapReader
 
     public string RequiredText(string name) => Text(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name);
 
-    /// <summary>A text, or a number or Boolean as it is written.</summary>
+    /// <summary>Reads a string, number or Boolean as its literal text.</summary>
     public string RequiredLiteral(string name)
         => Literal(Find(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name), FieldName(name));
 
     /// <inheritdoc cref="RequiredLiteral"/>
     public string Literal(YamlTree node, string what)
-        => node is YamlScalar scalar && !IsNull(scalar) ? scalar.Value : throw WrongType(node, what, "a text");
+        => node is YamlScalar scalar && !IsNull(scalar) ? scalar.Value : throw WrongType(node, what, "a string");
 
     public string? Text(string name) => Find(name) is YamlTree node ? TextOf(node, FieldName(name)) : null;
 
@@ -72,7 +74,7 @@ internal sealed class YamlMapReader
     {
         null => null,
         YamlList list => [.. list.Items.Select(i => TextOf(i, "an item of " + FieldName(name)))],
-        YamlTree node => throw WrongType(node, FieldName(name), "a list of texts"),
+        YamlTree node => throw WrongType(node, FieldName(name), "a list of strings"),
     };
 
     public int? Number(string name) => Find(name) switch
@@ -80,7 +82,7 @@ internal sealed class YamlMapReader
         null => null,
         YamlScalar { IsPlain: true } scalar
             when int.TryParse(scalar.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) => number,
-        YamlTree node => throw WrongType(node, FieldName(name), "a whole number"),
+        YamlTree node => throw WrongType(node, FieldName(name), "an integer"),
     };
 
     public bool? Boolean(string name) => Find(name) switch
@@ -91,13 +93,13 @@ internal sealed class YamlMapReader
         YamlTree node => throw WrongType(node, FieldName(name), "true or false"),
     };
 
-    /// <summary>A duration as Go writes it, or null.</summary>
+    /// <summary>Reads a duration in Go's syntax. Returns null if the field is absent.</summary>
     public TimeSpan? Duration(string name)
     {
         string? text = Text(name);
         return text is null ? null
             : GoDuration.TryParse(text, out TimeSpan value) ? value
-            : throw Invalid(name, text, "a time such as 8760h, 1h30m or 30s");
+            : throw Invalid(name, text, "a duration such as 8760h, 1h30m or 30s");
     }
 
     public T? Choice<T>(string name, Func<string, T?> find, IEnumerable<string> names)
@@ -111,7 +113,7 @@ internal sealed class YamlMapReader
     public YamlMapReader? Map(string name, string what, IReadOnlyList<string> known) =>
         Find(name) is YamlTree node ? Map(node, what, known) : null;
 
-    /// <summary>A node within this mapping as a mapping of its own.</summary>
+    /// <summary>Returns a reader for a nested mapping.</summary>
     public YamlMapReader Map(YamlTree node, string what, IReadOnlyList<string> known) => new(_fileName, what, node, known, _goYaml);
 
     public IReadOnlyList<YamlTree>? Items(string name) => Find(name) switch
@@ -121,7 +123,7 @@ internal sealed class YamlMapReader
         YamlTree node => throw WrongType(node, FieldName(name), "a list"),
     };
 
-    /// <summary>The entries of a mapping whose names are free, each with a text, in the file's order.</summary>
+    /// <summary>Reads a mapping with arbitrary keys and string values, in file order.</summary>
     public IReadOnlyList<(string Name, string Value)> Pairs(string name, string what)
     {
         YamlTree? node = Find(name);
@@ -130,25 +132,25 @@ internal sealed class YamlMapReader
         return map is null ? [] : [.. entries.Select(e => (e.Key.Value, map.Text(e.Key.Value) ?? ""))];
     }
 
-    /// <summary>A mapping with any field names as a JSON object, sorted by name; null when the field is absent.</summary>
+    /// <summary>Reads a mapping with arbitrary keys as a JSON object, sorted by key. Returns null if the field is absent.</summary>
     public JsonObject? Json(string name) => Find(name) is YamlTree node ? Free(_fileName, node, FieldName(name)) : null;
 
-    /// <summary>A mapping with any field names as a JSON object, sorted by name.</summary>
+    /// <summary>Converts a mapping with arbitrary keys to a JSON object, sorted by key.</summary>
     public static JsonObject Free(string fileName, YamlTree node, string what = "the file")
     {
         var map = new YamlMapReader(fileName, what, node, [.. (node as YamlMap)?.Entries.Select(e => e.Key.Value) ?? []]);
         return new(map._fields.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => KeyValuePair.Create(f.Key, map.JsonOf(f.Value))));
     }
 
-    /// <summary>A list of mappings; empty when the field is not there.</summary>
+    /// <summary>Reads a list of mappings. The result is empty if the field is absent.</summary>
     public IEnumerable<YamlMapReader> Maps(string name, string what, IReadOnlyList<string> known) =>
         (Items(name) ?? []).Select(node => Map(node, what, known));
 
-    /// <summary>An error at a node; its place is the first argument of the text.</summary>
+    /// <summary>Creates an error for a node. The node's position is the first argument of the message.</summary>
     public EtcdTopologyException Error(YamlTree node, EtcdError errorId, params object?[] arguments)
         => Error(null, node, errorId, arguments);
 
-    /// <summary>An error at a node with its cause.</summary>
+    /// <summary>Creates an error for a node, with an inner exception.</summary>
     public EtcdTopologyException Error(Exception? cause, YamlTree node, EtcdError errorId, params object?[] arguments)
         => ErrorAt(_fileName, node.Line, node.Column, cause, errorId, arguments);
 
@@ -166,7 +168,7 @@ internal sealed class YamlMapReader
         }
         catch (JsonException)
         {
-            throw WrongType(node, $"a value of {_what}", "a text, a decimal number, true or false");
+            throw WrongType(node, $"a value of {_what}", "a string, a decimal number, true or false");
         }
     }
 
@@ -188,7 +190,7 @@ internal sealed class YamlMapReader
     private string FieldName(string name) => $"{name} of {_what}";
 
     public string TextOf(YamlTree node, string what)
-        => node is YamlScalar scalar && (!scalar.IsPlain || IsText(scalar.Value)) ? scalar.Value : throw WrongType(node, what, "a text");
+        => node is YamlScalar scalar && (!scalar.IsPlain || IsText(scalar.Value)) ? scalar.Value : throw WrongType(node, what, "a string");
 
     private bool IsText(string plain) => _goYaml ? YamlScalarAnalysis.ResolvesToString(plain) : !YamlText.NotText().IsMatch(plain);
 
@@ -198,9 +200,9 @@ internal sealed class YamlMapReader
         {
             YamlMap => "a mapping",
             YamlList => "a list",
-            YamlScalar { Value: "", IsPlain: true } => "nothing",
+            YamlScalar { Value: "", IsPlain: true } => "an empty value",
             YamlScalar { IsPlain: true } plain => plain.Value,
-            YamlScalar quoted => $"the text '{quoted.Value}'",
+            YamlScalar quoted => $"the string '{quoted.Value}'",
             _ => "something else",
         };
         return Error(node, EtcdError.TopologyFileTypeWrong, what, desired, found);

@@ -4,8 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>The numbers of go-yaml v2's <c>resolve</c>: what Go's <c>strconv</c> reads without an error. An integer beyond 64 bits or a
-/// float beyond the largest is a string to it.</summary>
+/// <summary>
+/// Recognizes numbers as go-yaml v2's <c>resolve</c> does: a number is any text that Go's <c>strconv</c> parses without an error. An
+/// integer that exceeds 64 bits, or a float that overflows, is a string.
+/// </summary>
 internal static partial class YamlNumber
 {
     public static bool IsNumber(string value)
@@ -24,7 +26,7 @@ internal static partial class YamlNumber
         return (Float().IsMatch(plain) && IsFinite(plain)) || IsPrefixedInteger(plain);
     }
 
-    // A signed one has 63 bits. Binary has a second chance in go-yaml, the sign behind the prefix.
+    // A signed integer has 63 bits. For binary numbers, go-yaml also accepts a sign after the 0b prefix.
     private static bool IsPrefixedInteger(string plain)
     {
         Match match = PrefixedInteger().Match(plain);

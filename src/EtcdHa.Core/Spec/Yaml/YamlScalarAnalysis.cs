@@ -4,11 +4,13 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Decides how a string can stand in YAML, by the rules of go-yaml v2 (<c>sigs.k8s.io/yaml</c>), which kubeadm reads and writes
-/// with: what that library takes for a plain string, every YAML 1.1 and 1.2 reader does.</summary>
+/// <summary>
+/// Determines which YAML scalar styles can represent a string, by the rules of go-yaml v2 (<c>sigs.k8s.io/yaml</c>), which kubeadm uses. If
+/// go-yaml reads a plain scalar as a string, so does every YAML 1.1 and 1.2 parser.
+/// </summary>
 internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bool SingleQuotedAllowed, bool BlockAllowed)
 {
-    /// <summary>Analyses a value outside flow collections.</summary>
+    /// <summary>Analyzes a value that is not inside a flow collection.</summary>
     public static YamlScalarAnalysis Of(string value)
     {
         if (value.Length == 0)
@@ -34,7 +36,9 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
             BlockAllowed: !opaque && runes[^1].Value != ' ');
     }
 
-    /// <summary>True when the unquoted text means the string itself: no number, Boolean, null, timestamp or base 60 number.</summary>
+    /// <summary>
+    /// Checks whether the unquoted text parses as a string, and not as a number, Boolean, null, timestamp or base 60 number.
+    /// </summary>
     public static bool ResolvesToString(string value)
     {
         if (value.Length == 0 || Words.Contains(value))
@@ -45,10 +49,13 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
         return !(YamlNumber.IsNumber(value) || Timestamp.IsTimestamp(value) || Base60().IsMatch(value));
     }
 
-    /// <summary>go-yaml's is_break: CR, LF, NEL, LS and PS.</summary>
+    /// <summary>Checks for a line break (CR, LF, NEL, LS or PS), like go-yaml's is_break.</summary>
     public static bool IsBreak(Rune rune) => rune.Value is '\r' or '\n' or 0x85 or 0x2028 or 0x2029;
 
-    /// <summary>go-yaml's is_printable: no tab, and nothing beyond the basic plane.</summary>
+    /// <summary>
+    /// Checks for a printable character, like go-yaml's is_printable. Tabs and characters outside the Basic Multilingual Plane are not
+    /// printable.
+    /// </summary>
     public static bool IsPrintable(Rune rune) => rune.Value is '\n'
         or (>= 0x20 and <= 0x7E)
         or (>= 0xA0 and <= 0xD7FF)
@@ -96,8 +103,9 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
     [GeneratedRegex(@"\A[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Base60();
 
-    /// <summary>The four timestamp layouts go-yaml knows, as <c>time.Parse</c> reads them: also with several spaces and a decimal
-    /// comma.</summary>
+    /// <summary>
+    /// Recognizes go-yaml's four timestamp layouts as <c>time.Parse</c> does, which also allows repeated spaces and a decimal comma.
+    /// </summary>
     private static partial class Timestamp
     {
         public static bool IsTimestamp(string value)
@@ -112,7 +120,7 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
                 ? int.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture)
                 : 0;
 
-            // Go has a year 0, a leap year, and takes a zone of 24 hours and 60 minutes.
+            // Go accepts year 0 as a leap year, and zone offsets of up to 24 hours and 60 minutes.
             bool isDate = Part("m") is >= 1 and <= 12 && Part("d") >= 1
                 && Part("d") <= DateTime.DaysInMonth(Part("y") == 0 ? 4 : Part("y"), Part("m"));
             return isDate && Part("h") < 24 && Part("i") < 60 && Part("s") < 60 && Part("zh") <= 24 && Part("zi") <= 60;

@@ -4,16 +4,18 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Scalars for files written by hand's rules: on one line, plain where that is safe, else in double quotes.</summary>
+/// <summary>Formats scalars in the style of hand-written files: on one line, plain if that is safe, and otherwise double-quoted.</summary>
 internal static partial class YamlText
 {
-    /// <summary>Plain if every reader takes the plain text for this string, else double-quoted.</summary>
+    /// <summary>Returns the value unquoted if every YAML parser reads it as this string. Otherwise returns it double-quoted.</summary>
     public static string Scalar(string value) =>
         YamlScalarAnalysis.ResolvesToString(value) && YamlScalarAnalysis.Of(value).PlainAllowed && !NotText().IsMatch(value)
             ? value : Quoted(value);
 
-    /// <summary>YAML 1.2's core schema of what is no text: null, Boolean, integer, float. A number too large for go-yaml is still one
-    /// here.</summary>
+    /// <summary>
+    /// Matches the non-string scalars of the YAML 1.2 core schema: null, Boolean, integer and float. It also matches numbers that are too
+    /// large for go-yaml.
+    /// </summary>
     [GeneratedRegex(
         @"\A(|~|null|Null|NULL|true|True|TRUE|false|False|FALSE|[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+"
             + @"|[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))\z",
@@ -31,11 +33,11 @@ internal static partial class YamlText
         return text.Append('"').ToString();
     }
 
-    /// <summary>True for what cannot stand for itself between double quotes.</summary>
+    /// <summary>Checks whether a character must be escaped inside double quotes.</summary>
     public static bool NeedsEscape(Rune rune) =>
         !YamlScalarAnalysis.IsPrintable(rune) || YamlScalarAnalysis.IsBreak(rune) || rune.Value is '"' or '\\';
 
-    /// <summary>The shortest escape YAML has for a character, as go-yaml writes it.</summary>
+    /// <summary>Returns the shortest YAML escape sequence for a character, as go-yaml writes it.</summary>
     public static string Escape(Rune rune) => rune.Value switch
     {
         0x00 => "\\0",

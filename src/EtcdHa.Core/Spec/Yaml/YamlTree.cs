@@ -3,10 +3,10 @@ using YamlDotNet.Core.Events;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>A YAML node and where it begins, from 1.</summary>
+/// <summary>A YAML node with its one-based start line and column.</summary>
 internal abstract record YamlTree(int Line, int Column)
 {
-    /// <summary>Deeper than any topology; keeps a hostile file from exhausting the stack.</summary>
+    /// <summary>The nesting limit. It is deeper than any topology, and prevents a malicious file from overflowing the stack.</summary>
     private const int MaxDepth = 32;
 
     /// <summary>The index in the text at which the node starts.</summary>
@@ -15,18 +15,22 @@ internal abstract record YamlTree(int Line, int Column)
     /// <summary>The index in the text after the node's last character.</summary>
     public int End { get; init; }
 
-    /// <summary>True for a list in brackets or a mapping in braces.</summary>
+    /// <summary>Whether the node is in flow style: a list in brackets or a mapping in braces.</summary>
     public bool IsFlow { get; init; }
 
-    /// <summary>Reads the one document of a text. Anchors, aliases and tags are refused: a file that says the same thing in its own words
-    /// everywhere is readable in a review.</summary>
-    /// <exception cref="YamlTreeException">Not YAML, or YAML of a kind not read here.</exception>
+    /// <summary>
+    /// Parses a single YAML document. Anchors, aliases and tags are rejected, because a file that spells out every value is easier to
+    /// review.
+    /// </summary>
+    /// <exception cref="YamlTreeException">The text is not valid YAML or uses unsupported YAML features.</exception>
     public static YamlTree Parse(string text) =>
         Documents(text, onlyOne: true) is [YamlTree root] ? root : throw new YamlTreeException("the file is empty", 1, 1, null);
 
-    /// <summary>Reads every document of a text, by the rules of <see cref="Parse"/>, but with anchors, aliases and merge keys, as kubeadm
-    /// has them: what an alias stands for keeps the place where it is written.</summary>
-    /// <exception cref="YamlTreeException">Not YAML, or YAML of a kind not read here.</exception>
+    /// <summary>
+    /// Parses every document in a text. Unlike <see cref="Parse"/>, this method supports anchors, aliases and merge keys, as kubeadm does.
+    /// An aliased node keeps the position of its anchor.
+    /// </summary>
+    /// <exception cref="YamlTreeException">The text is not valid YAML or uses unsupported YAML features.</exception>
     public static IReadOnlyList<YamlTree> ParseAll(string text) => Documents(text, onlyOne: false);
 
     private static List<YamlTree> Documents(string text, bool onlyOne)
@@ -52,17 +56,17 @@ internal abstract record YamlTree(int Line, int Column)
         }
         catch (YamlException e)
         {
-            // A tab in the place of spaces; the scanner tells where the mapping around it began.
+            // If a line is indented with a tab, report that line. The scanner reports only the start of the enclosing mapping.
             int tab = Array.FindIndex(text.Split('\n'), line => line.TrimStart(' ').StartsWith('\t'));
             (long line, long column) = tab < 0 ? (e.Start.Line, e.Start.Column) : (tab + 1, 1);
             throw new YamlTreeException(e.Message, (int)line, (int)column, e);
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
-            // YamlDotNet 18's scanner fails so on some malformed texts; the last thing it understood is the best place there is.
+            // YamlDotNet 18's scanner throws these exceptions for some malformed texts. Report the last position that it parsed.
             Mark place = parser.Current?.End ?? Mark.Empty;
             throw new YamlTreeException(
-                "the text cannot be followed any further", (int)Math.Max(1, place.Line), (int)Math.Max(1, place.Column), e);
+                "the text cannot be parsed after this position", (int)Math.Max(1, place.Line), (int)Math.Max(1, place.Column), e);
         }
     }
 
@@ -71,7 +75,7 @@ internal abstract record YamlTree(int Line, int Column)
         ParsingEvent start = parser.Current!;
         if (anchors is not null && parser.TryConsume<AnchorAlias>(out AnchorAlias? alias))
         {
-            return anchors.GetValueOrDefault(alias.Value) ?? throw Refused(start, $"the alias {alias.Value}, without an anchor before it,");
+            return anchors.GetValueOrDefault(alias.Value) ?? throw Refused(start, $"the alias {alias.Value} without a preceding anchor");
         }
 
         YamlTree node = ReadPlainNode(parser, depth, anchors);
@@ -99,7 +103,7 @@ internal abstract record YamlTree(int Line, int Column)
 
         if (depth > MaxDepth)
         {
-            throw Refused(start, "such deep nesting");
+            throw Refused(start, "nesting at this depth");
         }
 
         if (start is Scalar scalar)
@@ -130,12 +134,13 @@ internal abstract record YamlTree(int Line, int Column)
         {
             YamlTree node = ReadNode(parser, depth + 1, anchors);
             YamlScalar key = node as YamlScalar
-                ?? throw new YamlTreeException("a field's name must be a text", node.Line, node.Column, null);
+                ?? throw new YamlTreeException("a field name must be a string", node.Line, node.Column, null);
             YamlTree value = ReadNode(parser, depth + 1, anchors);
             bool isMerge = anchors is not null && key is { Value: "<<", IsPlain: true };
             foreach ((YamlScalar Key, YamlTree Value) entry in isMerge ? Merged(value) : [(key, value)])
             {
-                // As in kubeadm's go-yaml, of a merged field and another one the later holds. Two that are not merged are the file's fault.
+                // As in kubeadm's go-yaml, the later field wins if one of the two is merged.
+                // Other duplicates are kept, because they are errors in the file.
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {
@@ -160,24 +165,24 @@ internal abstract record YamlTree(int Line, int Column)
         return node with { Start = (int)start.Start.Index, End = isFlow ? (int)end.Start.Index + 1 : last?.End ?? 0, IsFlow = isFlow };
     }
 
-    // The first of several mappings holds.
+    // If several mappings are merged, the first mapping takes precedence.
     private static IEnumerable<(YamlScalar Key, YamlTree Value)> Merged(YamlTree value)
         => (value is YamlList list ? list.Items.Reverse() : [value]).SelectMany(item => item is YamlMap map ? map.Entries
-            : throw new YamlTreeException("what is merged must be a mapping", item.Line, item.Column, null));
+            : throw new YamlTreeException("the value of a merge key must be a mapping", item.Line, item.Column, null));
 
     private static YamlTreeException Refused(ParsingEvent place, string what) =>
-        new($"{what} is not read here", (int)place.Start.Line, (int)place.Start.Column, null);
+        new($"{what} is not supported", (int)place.Start.Line, (int)place.Start.Column, null);
 }
 
-/// <summary>A scalar; <see cref="IsPlain"/>: without quotes.</summary>
+/// <summary>A YAML scalar. <see cref="IsPlain"/> is true if the scalar is unquoted.</summary>
 internal sealed record YamlScalar(string Value, bool IsPlain, int Line, int Column) : YamlTree(Line, Column);
 
 internal sealed record YamlList(IReadOnlyList<YamlTree> Items, int Line, int Column) : YamlTree(Line, Column);
 
-/// <summary>A mapping, repeated keys included.</summary>
+/// <summary>A YAML mapping. Duplicate keys are preserved.</summary>
 internal sealed record YamlMap(IReadOnlyList<(YamlScalar Key, YamlTree Value)> Entries, int Line, int Column) : YamlTree(Line, Column);
 
-/// <summary>A text that is not the YAML wanted, and where.</summary>
+/// <summary>An error at a line and column of a text that is not valid YAML or uses unsupported YAML features.</summary>
 internal sealed class YamlTreeException(string message, int line, int column, Exception? innerException)
     : Exception(message, innerException)
 {

@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// When a step is done again because the connection dropped: how often, after which pauses, and for which errors. Only for steps that may
-/// be done twice: looks, and placements, which stage all before they rename anything. Never for what another attempt cannot mend or could
-/// make worse: a refused host key, login or password, sudo, a timeout, and scripts of which it is unknown whether they did their work.
+/// The retry policy for steps that fail because the SSH connection dropped. Use it only for idempotent steps: inspections, and file copies
+/// that stage all files before renaming any. Errors that a retry cannot fix or could make worse are never retried: a rejected host key,
+/// login or password, a sudo failure, a timeout, and scripts whose result is unknown.
 /// </summary>
-/// <param name="Pauses">Time before the second attempt, the third, …; none: a step is tried once.</param>
+/// <param name="Pauses">The delay before each retry; empty for a single attempt.</param>
 internal sealed record DropPolicy(IReadOnlyList<TimeSpan> Pauses)
 {
     /// <summary>Three attempts, with 0.5 s and 2 s between them.</summary>
@@ -13,10 +13,10 @@ internal sealed record DropPolicy(IReadOnlyList<TimeSpan> Pauses)
 
     public static DropPolicy Never { get; } = new([]);
 
-    /// <summary>Does a step, and again after each drop.</summary>
-    /// <param name="attempt">The step; given the attempt's number, 1 for the first. From 2 on it connects anew first.</param>
-    /// <param name="dropped">Told before each pause: what happened, the number of the attempt that comes next, and the pause.</param>
-    /// <exception cref="EtcdSshException">The last attempt's, when the connection dropped in every one.</exception>
+    /// <summary>Runs a step, and retries the step each time the connection drops.</summary>
+    /// <param name="attempt">The step. It receives the attempt number, starting at 1, and must reconnect from attempt 2 on.</param>
+    /// <param name="dropped">Called before each delay with the error, the number of the next attempt, and the delay.</param>
+    /// <exception cref="EtcdSshException">The error of the last attempt, if the connection dropped in every attempt.</exception>
     public async Task<T> RunAsync<T>(
         Func<int, Task<T>> attempt, Action<EtcdSshException, int, TimeSpan> dropped, CancellationToken cancellationToken)
     {
@@ -34,7 +34,7 @@ internal sealed record DropPolicy(IReadOnlyList<TimeSpan> Pauses)
         }
     }
 
-    // A host that cannot be reached at first is told so at once; one that could be a moment ago is waited for.
+    // A host that is unreachable on the first attempt fails immediately. A host that becomes unreachable after a drop is retried.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
         || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

@@ -1,9 +1,13 @@
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Shell functions that tell whose a process is: name and arguments are anybody's to choose, the real user is not.</summary>
+/// <summary>
+/// Shell functions that identify processes by their real user ID. Any user can fake a process name or arguments, but not that ID.
+/// </summary>
 internal static class HostProcesses
 {
-    /// <summary><c>uid PID</c> prints a process's real user: who started it, also where the program becomes root.</summary>
+    /// <summary>
+    /// Defines <c>uid PID</c>, which prints the real user ID of a process: the user who started it, even if the program then becomes root.
+    /// </summary>
     public const string UidFunction = """
         uid() {
             { while read -r name id others; do [ "$name" != Uid: ] || { echo "$id"; break; }; done < "/proc/$1/status"; } 2>/dev/null || :
@@ -11,8 +15,12 @@ internal static class HostProcesses
 
         """;
 
-    /// <summary><c>marked</c> prints the processes of root and of the user who logged in that have a marker in their arguments.</summary>
-    /// <param name="markers">Letters, digits and hyphens; in brackets, or grep's own command line would match too.</param>
+    /// <summary>
+    /// Defines <c>marked</c>, which prints the PIDs of processes that have a marker in their arguments and belong to root or the login
+    /// user.
+    /// </summary>
+    /// <param name="markers">Words of letters, digits and hyphens. The pattern brackets the first character so that grep does not match its
+    /// own command line.</param>
     public static string MarkedFunction(IEnumerable<string> markers) => UidFunction + $$"""
         marked() {
             user=${SUDO_UID:-$(uid self)}

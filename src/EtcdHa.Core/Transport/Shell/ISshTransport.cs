@@ -1,41 +1,39 @@
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>One open SSH connection to one host: commands and the host's own connections are multiplexed over it.</summary>
+/// <summary>An open SSH connection to one host. Commands and forwarded TCP connections are multiplexed over this connection.</summary>
 internal interface ISshTransport : IAsyncDisposable
 {
-    /// <summary>False once the connection is known to be lost. A host that fell silent is not known to be.</summary>
+    /// <summary>Whether the connection is not known to be lost. Remains true if the host merely stops responding.</summary>
     bool IsOpen => true;
 
-    /// <summary>False where a command must not wait for more to do: the host has too few sessions for that.</summary>
+    /// <summary>Whether a command may stay open and wait for more input. False if the host allows too few SSH sessions for that.</summary>
     bool CanConverse => false;
 
     /// <summary>Runs one command through the user's login shell, without a terminal.</summary>
-    /// <param name="command">The command line; it is visible in the host's process list, so never a secret.</param>
-    /// <param name="cancellationToken">
-    /// Ends the wait within 2 seconds. The command is sent SIGTERM, which sshd passes on neither through sudo nor, before OpenSSH 9.8, to a
-    /// root login.
-    /// </param>
+    /// <param name="command">The command line. It is visible in the host's process list, so it must not contain a secret.</param>
+    /// <param name="cancellationToken">Ends the wait within 2 seconds and sends SIGTERM to the command. sshd does not deliver the signal
+    /// through sudo or, before OpenSSH 9.8, to a root login.</param>
     /// <exception cref="EtcdSshException">The connection was lost.</exception>
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
 
-    /// <summary>The same for a command that is given its input in turns. The dialogue is ended when its session is needed.</summary>
-    /// <returns>How it ended, with what it said in its last turn.</returns>
+    /// <summary>
+    /// Runs a command that receives its input in several turns. The transport ends the dialogue if another command needs the SSH session.
+    /// </summary>
+    /// <returns>The exit status and the output of the last turn.</returns>
     Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
         => throw new NotSupportedException();
 
-    /// <summary>Lets the host make a TCP connection (direct-tcpip). No port opens on the workstation.</summary>
-    /// <exception cref="EtcdSshException">
-    /// The host does not connect, with its own reason: <c>SshJumpForwardingRefused</c>, <c>SshUnreachableFromJumpHost</c>,
-    /// <c>SshJumpChannelRefused</c>; or <c>SshConnectionLost</c>.
-    /// </exception>
+    /// <summary>Opens a TCP connection from the host (direct-tcpip). No port is opened on the workstation.</summary>
+    /// <exception cref="EtcdSshException">The host could not connect, and the error includes its reason: <c>SshJumpForwardingRefused</c>,
+    /// <c>SshUnreachableFromJumpHost</c>, <c>SshJumpChannelRefused</c>; or <c>SshConnectionLost</c>.</exception>
     Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken);
 }
 
-/// <summary>What a command left behind.</summary>
-/// <param name="ExitStatus">Exit status; null when a signal ended it or the host told none.</param>
-/// <param name="ExitSignal">The signal's name without SIG; null when it ended by itself.</param>
+/// <summary>The exit status and output of a command.</summary>
+/// <param name="ExitStatus">The exit status; null if a signal ended the command or the host reported no status.</param>
+/// <param name="ExitSignal">The name of the signal that ended the command, without SIG; null if the command exited normally.</param>
 internal sealed record SshExecResult(int? ExitStatus, string? ExitSignal, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
 {
-    /// <summary>True when the host told nothing of its end: the connection was lost.</summary>
+    /// <summary>Whether the host reported neither an exit status nor a signal, which means that the connection was lost.</summary>
     public bool IsCut => ExitStatus is null && ExitSignal is null;
 }

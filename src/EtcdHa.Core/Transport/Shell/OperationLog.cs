@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Where an operation on a host says what it does. Called from any thread; never with a secret.</summary>
+/// <summary>The log callbacks of an operation on a host. They are called from any thread and never receive a secret.</summary>
 internal sealed record OperationLog(Action<string> Verbose, Action<string> Warning)
 {
     public static OperationLog Silent { get; } = new(_ => { }, _ => { });

@@ -1,25 +1,25 @@
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>The one place where text becomes a word of a POSIX shell.</summary>
+/// <summary>Quoting and helper snippets for a POSIX shell. All shell quoting goes through this class.</summary>
 internal static class PosixShell
 {
     /// <summary>Defines <c>$newline</c>, for functions that split text without starting a program.</summary>
     public const string Newline = "newline='\n'\n";
 
-    /// <summary><c>uptime</c> sets <c>$up</c> to the whole seconds since the host's start: a clock that nobody sets.</summary>
+    /// <summary>
+    /// Defines <c>uptime</c>, which sets <c>$up</c> to the whole seconds since boot. Changes to the system time do not affect this clock.
+    /// </summary>
     public const string Uptime = "uptime() { read -r up rest < /proc/uptime; up=${up%.*}; }\n";
 
     /// <summary>Quotes a value so that a POSIX shell reads it as exactly one word with exactly these characters.</summary>
-    /// <returns>
-    /// The value itself when every character is safe; else in single quotes, a single quote written <c>'\''</c> (POSIX.1-2017, Shell
-    /// Command Language, 2.2.2).
-    /// </returns>
-    /// <exception cref="ArgumentException">The value holds a NUL.</exception>
+    /// <returns>The value itself if every character is safe; otherwise the value in single quotes, with each single quote written as
+    /// <c>'\''</c> (POSIX.1-2017, Shell Command Language, 2.2.2).</returns>
+    /// <exception cref="ArgumentException">The value contains a NUL character.</exception>
     public static string Quote(string value)
     {
         if (value.Contains('\0', StringComparison.Ordinal))
         {
-            throw new ArgumentException("A shell word cannot hold NUL.", nameof(value));
+            throw new ArgumentException("A shell word cannot contain a NUL character.", nameof(value));
         }
 
         return value.Length > 0 && value.All(IsSafe)
@@ -27,14 +27,14 @@ internal static class PosixShell
             : "'" + value.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
     }
 
-    /// <summary>Quotes each value and joins the words with spaces: one command line.</summary>
+    /// <summary>Builds a command line by quoting each value and joining the words with spaces.</summary>
     public static string Join(params IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
     /// <summary>
-    /// Lines after which a command runs when the script ends, also by a signal, and no further signal stops it: behind sudo each comes more
-    /// than once, sent to sudo and to the script's processes, and passed on by sudo.
+    /// Returns traps that run a command when the script exits, including on a signal. The command ignores further signals, because under
+    /// sudo each signal arrives more than once: it is sent to sudo and to the script's processes, and sudo also forwards it.
     /// </summary>
-    /// <returns>The lines; the exit code after a signal is 128 and its number.</returns>
+    /// <returns>The trap lines. After a signal, the exit code is 128 plus the signal number.</returns>
     public static string AtExit(string command)
     {
         const string deaf = "trap \"\" HUP INT PIPE TERM; ";
@@ -42,7 +42,7 @@ internal static class PosixShell
             + $"trap '{deaf}exit 129' HUP; trap '{deaf}exit 130' INT; trap '{deaf}exit 141' PIPE; trap '{deaf}exit 143' TERM";
     }
 
-    // No '~' (home), '=' (assignment, and zsh expands =word), '{}' (brace expansion) or glob characters.
+    // The safe characters exclude '~' (home directory), '=' (assignment, and zsh expands =word), '{}' (brace expansion) and globs.
     private static bool IsSafe(char c) =>
         char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-' or ':' or ',' or '@' or '%' or '+';
 }

@@ -2,14 +2,14 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>What a script printed for a reader: lines of a name and fields.</summary>
-/// <param name="Text">Everything; lines of other scripts may be among them. It holds no secret.</param>
+/// <summary>The machine-readable output of a script. Each line has a name followed by fields.</summary>
+/// <param name="Text">The complete output, which may include lines from other scripts. The output contains no secrets.</param>
 internal record RemoteAnswer(string Host, string Text)
 {
-    /// <summary>Between the fields; neither a user nor a group name holds it.</summary>
+    /// <summary>The field separator. User and group names never contain this character.</summary>
     public const char Separator = '|';
 
-    /// <summary>What follows a name, on all lines that begin with it.</summary>
+    /// <summary>Returns the text after the name, for every line that starts with that name.</summary>
     public string[] Values(string name)
     {
         string start = name + Separator;
@@ -28,14 +28,16 @@ internal record RemoteAnswer(string Host, string Text)
         return [.. values];
     }
 
-    /// <summary>The same of the first such line; null when there is none.</summary>
+    /// <summary>Returns the text after the name in the first line that starts with that name; null if there is no such line.</summary>
     public string? Value(string name) => Values(name).FirstOrDefault();
 
-    /// <summary>The fields behind a name, of all lines that have so many; the last field may hold the separator.</summary>
+    /// <summary>
+    /// Returns the fields of every line that has the given name and field count. The last field may contain the separator.
+    /// </summary>
     public IEnumerable<string[]> Rows(string name, int count)
         => Values(name).Select(v => v.Split(Separator, count)).Where(f => f.Length == count);
 
-    /// <summary>The error of an answer that is not of the expected form.</summary>
+    /// <summary>Creates the error for output that does not have the expected format.</summary>
     public EtcdHostException Unreadable()
         => new(EtcdError.HostAnswerUnreadable, Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
 }

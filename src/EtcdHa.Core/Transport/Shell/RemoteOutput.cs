@@ -1,36 +1,37 @@
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>What a script left behind, without the noise of login banners and profiles.</summary>
+/// <summary>The exit code and output of a script, without text from login banners and shell profiles.</summary>
 /// <param name="ExitCode">The script's exit code, 0 to 255.</param>
-/// <param name="Output">Its standard output, byte for byte.</param>
+/// <param name="Output">The script's raw standard output.</param>
 internal sealed record RemoteOutput(string Host, string Step, int ExitCode, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
 {
-    // Exit status of a script that places files: a stage directory is on another file system than the directory it prints.
+    // The exit status of a script that installs files, if a temporary directory and the directory that the script prints are on different
+    // file systems.
     private const int OtherFileSystem = 75;
 
-    /// <summary>Standard output, as <see cref="RemoteText.Decode"/> makes it a text.</summary>
+    /// <summary>Standard output as text, decoded by <see cref="RemoteText.Decode"/>.</summary>
     public string Text => RemoteText.Decode(Output.Span);
 
-    /// <summary>Standard output for a reader of lines.</summary>
+    /// <summary>Standard output as named lines, for parsing.</summary>
     public RemoteAnswer Answer => new(Host, Text);
 
     public string ErrorText => RemoteText.Decode(ErrorOutput.Span);
 
     private string LastWords => RemoteText.LastLines(ErrorOutput.Span);
 
-    /// <summary>Refuses an exit code other than 0.</summary>
+    /// <summary>Throws if the exit code is not 0.</summary>
     /// <exception cref="EtcdHostException"><c>RemoteCommandFailed</c>, with the last lines of standard error.</exception>
     public RemoteOutput ThrowIfFailed() => ExitCode == 0
         ? this
         : throw new EtcdHostException(EtcdError.RemoteCommandFailed, Host, Step, ExitCode, LastWords) { Subject = Host };
 
-    /// <summary>Refuses the output of a script that writes files and did not do everything.</summary>
+    /// <summary>Throws if a script that writes files did not complete.</summary>
     /// <exception cref="EtcdHostException">
     /// <c>HostDiskFull</c>, <c>HostReadOnly</c>, <c>HostFileSystemsDiffer</c>, or <c>RemoteCommandFailed</c> for anything else.
     /// </exception>
     public void ThrowIfNotWritten()
     {
-        // Programs speak English: LC_ALL is C.
+        // Scripts run with LC_ALL=C, so error messages are in English.
         bool Said(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
         EtcdError? id = ExitCode == 0 ? null
             : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemsDiffer

@@ -3,10 +3,11 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Runs scripts on a host, whatever its login shell is and prints, as the user who logged in or as root.</summary>
-/// <param name="transport">The open connection; not disposed here.</param>
-/// <param name="sudo">How scripts become root; null: <c>sudo -n</c> unless the login is root's.</param>
-/// <param name="markerSource">Makes a run's marker: letters and digits that no output holds by chance. Null: 128 random bits.</param>
+/// <summary>Runs scripts on a host as the login user or as root, regardless of the login shell and of any text that it prints.</summary>
+/// <param name="transport">The open connection. This class does not dispose of it.</param>
+/// <param name="sudo">How scripts become root; null to use <c>sudo -n</c> unless the login user is root.</param>
+/// <param name="markerSource">Creates the marker of a script run: letters and digits that cannot occur in output by chance. Null uses 128
+/// random bits.</param>
 internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSudo? sudo = null, Func<string>? markerSource = null)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(700);
@@ -20,13 +21,16 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     public string Host => host;
 
-    /// <summary>Markers of the runs whose end is unknown, because the connection was lost: they may still go on.</summary>
+    /// <summary>
+    /// The markers of scripts that may still be running on the host, because the connection was lost before they finished.
+    /// </summary>
     internal IReadOnlyCollection<string> Lost => _lost;
 
-    /// <param name="cancellationToken">Stops it within 2 seconds, by SIGTERM; a script that must not stop half way is given none.</param>
-    /// <returns>Exit code and output; an exit code other than 0 is not an error here.</returns>
+    /// <param name="cancellationToken">Stops the script with SIGTERM within 2 seconds. Pass no token for a script that must not be
+    /// interrupted.</param>
+    /// <returns>The exit code and output. A non-zero exit code does not throw.</returns>
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
-    /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: what the script did is unknown.</exception>
+    /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the result of the script is unknown.</exception>
     /// <exception cref="EtcdSudoException">
     /// <c>SudoPasswordRequired</c>, <c>SudoPasswordWrong</c>, <c>SudoAccountRefused</c>, <c>SudoTerminalRequired</c>,
     /// <c>SudoNotAllowed</c>, <c>SudoNotUsed</c>, <c>SudoMissing</c>, <c>SudoFailed</c>: nothing ran.
@@ -41,7 +45,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
 
-        // The host is told at once, while the transport still lets go of the command: together they stay within the 2 seconds of Ctrl+C.
+        // Send the stop script immediately, while the transport is still abandoning the command, so that both finish within the 2 seconds
+        // allowed for Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
         using CancellationTokenRegistration told = timeout.Token.Register(() => _ = stop.Value);
@@ -51,7 +56,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 ? await TakeTurnAsync(idle, script, marker, timeout.Token)
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
 
-            // A shell that is being stopped would take the next script with it.
+            // Do not reuse a shell that is being stopped, because the stop signal would also kill the next script.
             if (shell is { WasLate: false } && told.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
@@ -74,7 +79,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
     }
 
-    /// <summary>Ends the shells of root's that wait for more.</summary>
+    /// <summary>Ends the idle root shells.</summary>
     public void Close()
     {
         while (_idle.TryPop(out RootShell? shell))
@@ -83,21 +88,24 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
     }
 
-    /// <summary>Ends what another connection left running on this host, and waits a few seconds for it to clean up.</summary>
+    /// <summary>
+    /// Stops the scripts that another connection left running on this host, and waits a few seconds for them to clean up.
+    /// </summary>
     internal Task EndAsync(IEnumerable<string> markers, CancellationToken cancellationToken)
     {
         RemoteScript script = new("stop", RemoteShellProtocol.StopScript(markers, wait: true)) { AsRoot = CanStopAsRoot };
         return RunAsync(script, cancellationToken);
     }
 
-    // Never behind a password: the user's other processes could write to a shell that waits, and be root without knowing it.
+    // Never keep a root shell open if sudo needs a password: the user's other processes could write to the idle shell and gain root without
+    // the password.
     private bool SharesShells => transport.CanConverse && !_sudo.GivesPassword && _lateShells < 2;
 
-    // A password that has not been right yet is not tried a second time.
+    // Do not send an unverified sudo password a second time.
     private bool CanStopAsRoot => !_sudo.GivesPassword || _sudo.IsVerified;
 
-    // What runs on the host is told to end, if the connection still serves. It is not waited for longer than the 2 seconds allow that
-    // Ctrl+C may take, but not taken back either: a host that is slow to check a sudo password does it all the same.
+    // Signals the scripts on the host to stop, if the connection still works. The wait is limited to fit the 2 seconds allowed for Ctrl+C.
+    // The request is not cancelled after that, so a host that checks the sudo password slowly still stops the scripts.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);

@@ -4,38 +4,43 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// How a script travels: the command line tells nothing, everything goes through standard input as lines of base64, the frame first, then
-/// the script, then one line an input. The frame marks where the script's own output begins and ends on both streams and carries its exit
-/// code behind it, so that noise is told from output and a cut answer from a whole one.
+/// The wire format for running a script over SSH. The command line reveals nothing about the script. Standard input carries base64 lines:
+/// first the frame (a wrapper script), then the script, then one line per input. The frame marks the start and end of the script's output
+/// on both streams and appends the exit code, so the caller can discard login noise and detect truncated output.
 /// </summary>
 internal static class RemoteShellProtocol
 {
-    /// <summary>Exit code of a shell whose printf is a program: its arguments would show in the process list.</summary>
+    /// <summary>
+    /// The exit code if the shell has no built-in printf. An external printf would show its arguments in the process list.
+    /// </summary>
     public const int UnfitShell = 121;
 
-    /// <summary>What is said when root, behind sudo, cannot open the connection's input through /proc.</summary>
+    /// <summary>The message that is printed if root, under sudo, cannot open the connection's input through /proc.</summary>
     public const string UnfitProc = "no input through /proc";
 
-    /// <summary>Exit code when the user is not root and sudo is not to be used.</summary>
+    /// <summary>The exit code if the login user is not root and sudo is disabled.</summary>
     public const int NotRoot = 123;
 
-    /// <summary>What sudo is told to ask with, behind the marker: a whole line, so that a second question is seen at once.</summary>
+    /// <summary>
+    /// The text after the marker in sudo's password prompt. The prompt is a complete line, so a second prompt is detected immediately.
+    /// </summary>
     public const string Prompt = " asks";
 
-    // `read` takes single bytes from a pipe, so what follows the line stays for the next reader.
+    // `read` consumes a pipe one byte at a time, so the data after the line remains for the next reader.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // What root starts with behind sudo. Private keys are read and written, and sudo may record all that passes through it (sudoers(5),
-    // log_input and log_output): so root opens, through /proc, what the connection gave to the shell that called sudo, and sudo sees
-    // nothing. That shell waits, with its input, output and errors as descriptors 3, 4 and 5.
+    // The first command that root runs under sudo. Scripts read and write private keys, and sudo may log its input and output (sudoers(5),
+    // log_input and log_output). To bypass sudo's streams, root opens the streams of the shell that called sudo through /proc. That shell
+    // waits, and keeps its standard input, output and error open as descriptors 3, 4 and 5.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{UnfitProc}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
-    // Each script has a process of its own, with its marker. Inputs that it has left unread are passed over, never run. After a frame that
-    // did not come to its end nothing more is; nor after five seconds by the host's own clock, whatever became of the workstation.
+    // The loop of a reusable root shell. Each script runs in its own process, tagged with its marker. Inputs that a script leaves unread
+    // are skipped, never executed. The loop exits after an incomplete frame. It also accepts no script after five seconds on the host's
+    // clock, regardless of what happens to the workstation.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do
@@ -50,11 +55,12 @@ internal static class RemoteShellProtocol
         """;
 
     /// <summary>
-    /// The command line of a run: the same for every script but for the marker, by which <see cref="StopScript"/> finds it. Single quotes
-    /// without backslash, newline or exclamation mark: sh, bash, zsh, fish and csh as login shells read it alike. As root: a root login
-    /// needs no sudo, and sudo need not be installed for it. With a password it is <see cref="SudoFrame"/> that calls sudo.
+    /// Returns the command line that runs a script. Only the marker differs between scripts; <see cref="StopScript"/> uses the marker to
+    /// find the process. The line uses single quotes and no backslash, newline or exclamation mark, so the login shells sh, bash, zsh, fish
+    /// and csh all parse it the same. A root login does not call sudo, so sudo need not be installed. If there is a password,
+    /// <see cref="SudoFrame"/> calls sudo.
     /// </summary>
-    /// <param name="sudo">How to become root; null: to run as the user who logged in.</param>
+    /// <param name="sudo">How to become root; null to run as the login user.</param>
     public static string Command(RemoteSudo? sudo, string marker)
     {
         string otherwise = sudo?.Mode == EtcdSudoMode.None ? $"exit {NotRoot}" : ViaSudo;
@@ -65,12 +71,12 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// A script that sends SIGTERM to the process groups of other runs, and SIGKILL ten seconds later to what is still there. Only a script
-    /// that ignores SIGTERM is left alone: it is in the part that must not stop half way, and ends by itself. sshd passes a signal on
-    /// neither to root's processes behind sudo nor, before OpenSSH 9.8, to a root login ("session signalling requires privilege
-    /// separation").
+    /// Returns a script that sends SIGTERM to the process groups of the marked scripts, and SIGKILL ten seconds later to any that remain. A
+    /// script that ignores SIGTERM is not killed: it is in a section that must not be interrupted, and exits by itself. This script is
+    /// needed because sshd does not deliver signals to root processes under sudo or, before OpenSSH 9.8, to a root login ("session
+    /// signalling requires privilege separation").
     /// </summary>
-    /// <param name="wait">True to wait until they are gone and have cleaned up, at most for three seconds.</param>
+    /// <param name="wait">Whether to wait up to three seconds for the processes to clean up and exit.</param>
     public static string StopScript(IEnumerable<string> markers, bool wait = false) => HostProcesses.MarkedFunction(markers) + $$"""
         groups() {
             for pid in $(marked); do
@@ -94,16 +100,17 @@ internal static class RemoteShellProtocol
         """.ReplaceLineEndings("\n");
 
     /// <param name="marker">A word of letters and digits, random for each run.</param>
-    /// <param name="passwordLine">What sudo reads, with its line end; null: the run needs no password.</param>
-    /// <returns>Frame, script and inputs, a line each; with a password <see cref="SudoFrame"/> and the password before them.</returns>
+    /// <param name="passwordLine">The sudo password with a trailing newline; null if no password is needed.</param>
+    /// <returns>One line each for the frame, the script and every input. With a password, <see cref="SudoFrame"/> and the password come
+    /// first.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
     {
         ReadOnlyMemory<byte>[] sudo = passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
         return Lines([.. sudo, .. Parts(script, marker)]);
     }
 
-    /// <summary>The same for a <see cref="RootShell"/>, between two lines with the marker.</summary>
-    /// <param name="isFirst">True: what makes the shell one comes before it.</param>
+    /// <summary>Encodes a script for a <see cref="RootShell"/>, enclosed between two lines that hold the marker.</summary>
+    /// <param name="isFirst">Whether this is the shell's first script. If so, the shell's read loop is sent first.</param>
     public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
         ReadOnlyMemory<byte>[] opening = isFirst ? [Encoding.UTF8.GetBytes(Turns)] : [];
@@ -111,7 +118,7 @@ internal static class RemoteShellProtocol
         return Lines([.. opening, name, .. Parts(script, marker), name]);
     }
 
-    /// <summary>What a <see cref="RootShell"/> says on both streams when it is ready for another script.</summary>
+    /// <summary>Returns the line that a <see cref="RootShell"/> prints on both streams when it is ready for the next script.</summary>
     public static byte[] LastWord(string marker) => Encoding.ASCII.GetBytes($"{marker} next\n");
 
     private static ReadOnlyMemory<byte>[] Parts(RemoteScript script, string marker)
@@ -120,7 +127,7 @@ internal static class RemoteShellProtocol
         return [Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)), text, .. script.Inputs];
     }
 
-    // Inputs may be private keys: encoded straight into the one buffer, which the caller clears.
+    // Inputs may be private keys, so encode them directly into a single buffer, which the caller clears.
     private static byte[] Lines(ReadOnlyMemory<byte>[] parts)
     {
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
@@ -133,12 +140,13 @@ internal static class RemoteShellProtocol
         return lines;
     }
 
-    /// <summary>Tells whether the frame began: sudo and the shell let it.</summary>
+    /// <summary>Whether the frame printed its start marker, which shows that sudo and the shell allowed the script to run.</summary>
     public static bool HasBegun(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
 
-    /// <summary>Cuts the script's own part out of a stream.</summary>
-    /// <param name="content">What lies between begin and end, or all behind begin when there is no end.</param>
-    /// <returns>The exit code behind the end; null when there is no end.</returns>
+    /// <summary>Extracts the script's own output from a stream.</summary>
+    /// <param name="content">The bytes between the start and end markers, or everything after the start marker if the end marker is
+    /// missing.</param>
+    /// <returns>The exit code that follows the end marker; null if the end marker is missing.</returns>
     public static int? Decode(ReadOnlySpan<byte> stream, string marker, out ReadOnlySpan<byte> content)
     {
         byte[] begin = Begin(marker);
@@ -164,10 +172,10 @@ internal static class RemoteShellProtocol
 
     private static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
 
-    // Standard input moves to descriptor 3, so that no program in the script swallows the lines that follow.
-    // The script is evaluated in a subshell: `exit`, a syntax error and `set -e` end it, not the frame.
-    // `read` would take longer for a script than running it does: dd takes what has come of its line, in one read, and `read` the rest.
-    // Asked for less than 8 KiB, the dd of old uutils takes more.
+    // Standard input moves to descriptor 3, so that no program in the script consumes the lines that follow.
+    // The script runs in a subshell, so `exit`, a syntax error and `set -e` end the script but not the frame.
+    // Reading a long script with `read` takes longer than running it. So dd fetches the available part of the line in one system call, and
+    // `read` fetches the rest. Shorter scripts skip dd, because dd from old uutils reads too much if the block size is below 8 KiB.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -192,11 +200,11 @@ internal static class RemoteShellProtocol
         exit 0
         """.ReplaceLineEndings("\n");
 
-    // sudo reads the password from a pipe of its own, and the script its lines from the connection's input:
-    // so a sudo that asks for nothing leaves the password unread, and one that asks again finds nothing. Its pipe is open for reading and
-    // writing and so has no end: an end would be a second, failed attempt for modules that lock accounts (pam_faillock). Instead the second
-    // question ends sudo, which the user may do as long as it asks. What sudo says is passed on when nothing began: it would else stand in
-    // the middle of what the script says.
+    // sudo reads the password from a separate pipe, while the script reads from the connection's input. So the password stays unread if
+    // sudo does not prompt, and a second prompt finds no input. The pipe is opened read-write and never reaches EOF, because modules that
+    // lock accounts (pam_faillock) would count EOF as a second failed attempt. Instead, a second prompt kills sudo, which the login user
+    // may do while sudo is prompting. sudo's messages are forwarded only if the script never started, so that they do not mix with its
+    // output.
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH
@@ -230,7 +238,7 @@ internal static class RemoteShellProtocol
         exit 1
         """.ReplaceLineEndings("\n");
 
-    /// <summary>How many bytes an input takes on its way, with its line end.</summary>
+    /// <summary>Returns the encoded size of an input in bytes, including the newline.</summary>
     public static int EncodedLength(int length) => (length + 2) / 3 * 4 + 1;
 
     private static int WriteLine(ReadOnlySpan<byte> content, byte[] lines, int offset)

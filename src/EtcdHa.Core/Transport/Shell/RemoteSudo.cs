@@ -3,32 +3,34 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>How the scripts of one host become root, and what is known of it so far.</summary>
-/// <param name="password">What sudo asks for; null: nothing to give it. Never copied but into what is sent, which is zeroed.</param>
+/// <summary>The sudo settings of one host, and whether sudo has worked there so far.</summary>
+/// <param name="password">The sudo password; null if there is none. The password is copied only into the send buffer, which is zeroed
+/// afterwards.</param>
 internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureString? password = null)
 {
-    // sudo's own limit (SUDO_CONV_REPL_MAX, with its end).
+    // sudo's limit for a password (SUDO_CONV_REPL_MAX), including the terminator.
     private const int MaximumBytes = 1023;
 
     private volatile bool _isVerified;
 
     public EtcdSudoMode Mode => mode;
 
-    /// <summary>True: sudo is given the password, on its standard input and at most once a command.</summary>
+    /// <summary>Whether the password is sent to sudo. It is sent on sudo's standard input, at most once per command.</summary>
     public bool GivesPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
-    /// <summary>True when the last script for root began: a password that was right is right for what stops a script, too.</summary>
+    /// <summary>
+    /// Whether the last root script started successfully. If so, the password is known to be correct and can also be used to stop a script.
+    /// </summary>
     internal bool IsVerified
     {
         get => _isVerified;
         set => _isVerified = value;
     }
 
-    /// <summary>Refuses what cannot work, before anything is connected to.</summary>
-    /// <exception cref="EtcdSudoException">
-    /// <c>SudoPasswordMissing</c>: the mode is Password and none was given; <c>SudoPasswordInvalid</c>: it is empty, longer than 1022
-    /// bytes, or holds a line end or NUL, so that sudo cannot read it as one line.
-    /// </exception>
+    /// <summary>Validates the sudo settings before any connection is opened.</summary>
+    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>: the mode is Password, but no password was given;
+    /// <c>SudoPasswordInvalid</c>: the password is empty, exceeds 1022 bytes, or contains a line break or NUL, so sudo cannot read it as
+    /// one line.</exception>
     public void Check(string host)
     {
         if (!GivesPassword)
@@ -51,7 +53,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
         }
     }
 
-    /// <summary>The password as sudo reads it: UTF-8 and a line end.</summary>
+    /// <summary>Returns the password in the form that sudo reads: UTF-8 with a trailing newline.</summary>
     /// <returns>A buffer that the caller zeroes.</returns>
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>.</exception>
     internal byte[] PasswordLine(string host)

@@ -3,23 +3,27 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Makes what a host wrote fit to be shown.</summary>
+/// <summary>Sanitizes output from a host for display.</summary>
 internal static class RemoteText
 {
     private const int MaximumLines = 5;
     private const int MaximumCharacters = 800;
 
-    /// <summary>UTF-8 of a host as <see cref="Visible"/> text: everything that hosts say comes through here.</summary>
+    /// <summary>
+    /// Decodes a host's UTF-8 output and sanitizes it with <see cref="Visible"/>. All host output passes through this method.
+    /// </summary>
     public static string Decode(ReadOnlySpan<byte> bytes) => Visible(Encoding.UTF8.GetString(bytes));
 
-    /// <summary>U+FFFD stands for what a terminal would obey: control and format characters, but line ends, tabs and separators.</summary>
+    /// <summary>
+    /// Replaces control and format characters, which a terminal would interpret, with U+FFFD. Keeps line breaks, tabs and field separators.
+    /// </summary>
     public static string Visible(string text)
         => text.Any(IsObeyed)
             ? new string([.. text.Select((c, i) => IsObeyed(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
             : text;
 
-    /// <summary>The last lines that are not empty, joined by <c>"; "</c>.</summary>
-    /// <returns>At most 5 lines and 800 characters, none of which a terminal obeys; "no message" when there are none.</returns>
+    /// <summary>Returns the last non-empty lines, joined by <c>"; "</c>.</summary>
+    /// <returns>At most 5 lines and 800 characters, without control characters; "no message" if there are no lines.</returns>
     public static string LastLines(ReadOnlySpan<byte> bytes)
     {
         IEnumerable<string> lines = Encoding.UTF8.GetString(bytes).Split('\n').Select(Clean).Where(line => line.Length > 0);
@@ -27,14 +31,14 @@ internal static class RemoteText
         return text.Length == 0 ? "no message" : text.Length <= MaximumCharacters ? text : "…" + text[^MaximumCharacters..];
     }
 
-    /// <summary>The last of some lines, each once, as <see cref="LastLines"/> joins them; empty when there are none.</summary>
+    /// <summary>Returns the last distinct lines, joined as in <see cref="LastLines"/>; empty if there are no lines.</summary>
     public static string LastDistinct(IEnumerable<string> lines, int most)
     {
         string[] last = [.. lines.Reverse().Distinct(StringComparer.Ordinal).Take(most).Reverse()];
         return last.Length == 0 ? "" : LastLines(Encoding.UTF8.GetBytes(string.Join('\n', last)));
     }
 
-    /// <summary>A line without control and format characters, trimmed.</summary>
+    /// <summary>Removes control and format characters from a line, and trims the result.</summary>
     public static string Clean(string line) => new string(
         [
             .. line.Replace('\t', ' ')

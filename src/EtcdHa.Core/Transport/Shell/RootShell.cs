@@ -4,16 +4,16 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// A shell of root's that runs one script after the other: a channel, a login shell and a sudo take longer than most scripts do. It is
-/// ended a second after its last script, and with one that is stopped. It takes scripts for five seconds at most.
+/// A root shell that runs several scripts in sequence, because starting a channel, a login shell and sudo takes longer than most scripts
+/// do. The shell ends one second after its last script, or when a script is stopped. The shell accepts scripts for at most five seconds.
 /// </summary>
-/// <param name="marker">Of its first script; it is found by it, too.</param>
+/// <param name="marker">The marker of the first script, which also identifies the shell's process.</param>
 [SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer and no wait handle.")]
 internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string marker)
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // Within what the host allows, which counts whole seconds: no script is sent in vain.
+    // Shorter than the host's five-second limit, which is counted in whole seconds, so that the host never rejects a script that was sent.
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -24,12 +24,14 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
 
     public string Marker => marker;
 
-    /// <summary>True when its first answer was not whole within a second, and it was ended for that: a login shell may drop the error
-    /// output, or hold output back until the command's end.</summary>
+    /// <summary>
+    /// Whether the shell was ended because its first response was incomplete after one second. Some login shells discard standard error, or
+    /// buffer output until the command exits.
+    /// </summary>
     public bool WasLate { get; private set; }
 
-    /// <summary>As <see cref="ISshTransport.ExecuteAsync"/>, for one caller at a time.</summary>
-    /// <returns>Null when the shell has ended, and nothing of the script ran; never for its first.</returns>
+    /// <summary>Runs a script, like <see cref="ISshTransport.ExecuteAsync"/>. Only one caller at a time may use the shell.</summary>
+    /// <returns>Null if the shell had already ended and the script did not run. Never null for the first script.</returns>
     public async Task<SshExecResult?> RunAsync(RemoteScript script, string scriptMarker, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -46,7 +48,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
     }
 
-    /// <summary>A script that runs still comes to its end.</summary>
+    /// <summary>Ends the shell. A script that is still running is allowed to finish.</summary>
     public void End() => _dialogue.End();
 
     private async Task<SshExecResult?> QueryAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)

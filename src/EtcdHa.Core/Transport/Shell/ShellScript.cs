@@ -7,7 +7,7 @@ internal static class ShellScript
 {
     private static readonly ConcurrentDictionary<string, string> Cache = new(StringComparer.Ordinal);
 
-    /// <summary>The text of a script without its header, which is everything up to the first empty line.</summary>
+    /// <summary>Returns the text of a script without its header, which is everything up to the first empty line.</summary>
     /// <param name="fileName">The file's name without its folder, such as <c>stat.sh</c>.</param>
     public static string Load(string fileName) => Cache.GetOrAdd(fileName, Read);
 

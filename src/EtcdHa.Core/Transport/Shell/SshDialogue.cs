@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>What is said to one command and what it answers, in turns. A transport's threads carry both.</summary>
+/// <summary>
+/// The input and output of one remote command, exchanged in turns of request and response. The transport's threads move the data.
+/// </summary>
 internal sealed class SshDialogue
 {
     private readonly object _lock = new();
@@ -10,12 +12,13 @@ internal sealed class SshDialogue
     private Turn _turn = new([]);
     private bool _isEnded;
 
-    /// <summary>The only turn: the command's input ends behind it.</summary>
+    /// <summary>Creates a dialogue with a single turn. The command's input is closed after that turn.</summary>
     public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
 
-    /// <summary>Begins a turn. What was heard before it is forgotten.</summary>
-    /// <param name="lastWord">The answer is whole when both streams have said it.</param>
-    /// <returns>Ends when it is, so never for a command that ends before; null when the input has ended, and nothing was said.</returns>
+    /// <summary>Starts a turn by sending input to the command. Discards the output of earlier turns.</summary>
+    /// <param name="lastWord">The terminator. The response is complete when both output streams have printed it.</param>
+    /// <returns>A task that completes when the response is complete, and never if the command exits first. Null if the input is already
+    /// closed, in which case nothing was sent.</returns>
     public Task? Ask(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)
@@ -31,7 +34,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>The command's input ends behind what was asked.</summary>
+    /// <summary>Closes the command's input after any pending input has been sent.</summary>
     public void End()
     {
         lock (_lock)
@@ -41,7 +44,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>Blocks until there is more input; null at its end.</summary>
+    /// <summary>Blocks until more input is available. Returns null once the input is closed.</summary>
     public ReadOnlyMemory<byte>? NextInput()
     {
         lock (_lock)
@@ -56,7 +59,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <returns>How many bytes that stream has said in this turn.</returns>
+    /// <returns>The number of bytes received on that stream in this turn.</returns>
     public int Hear(ReadOnlySpan<byte> bytes, bool isError)
     {
         lock (_lock)
@@ -65,7 +68,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>What was heard in this turn, with how it ended.</summary>
+    /// <summary>Returns the output of the current turn, with the given exit status or signal.</summary>
     public SshExecResult Result(int? exitStatus, string? exitSignal)
     {
         lock (_lock)

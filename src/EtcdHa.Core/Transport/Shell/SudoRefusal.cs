@@ -2,11 +2,11 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Recognises why sudo ran nothing, by what it says under LC_ALL=C (sudo 1.8 and 1.9, and sudo-rs).</summary>
+/// <summary>Determines why sudo refused to run a command, from its messages under LC_ALL=C (sudo 1.8 and 1.9, and sudo-rs).</summary>
 internal static class SudoRefusal
 {
-    // In order: a line about a terminal comes together with one about a password, and then the terminal is what is missing; a locked
-    // account says so before it refuses the password.
+    // The first match wins. A missing terminal also prints a password message, and a locked account also prints a wrong-password message,
+    // so the terminal and account entries come before those password entries.
     private static readonly (string Said, EtcdError? Id)[] Refusals =
     [
         ("account is locked", EtcdError.SudoAccountRefused),
@@ -29,7 +29,7 @@ internal static class SudoRefusal
         ("I'm afraid I can't do that", EtcdError.SudoNotAllowed),
     ];
 
-    /// <returns>The error; null when sudo has no part in it.</returns>
+    /// <returns>The sudo error; null if sudo did not cause the failure.</returns>
     public static EtcdSudoException? Recognize(ReadOnlySpan<byte> errorOutput, string host, string marker)
     {
         string prompt = marker + RemoteShellProtocol.Prompt;
@@ -51,7 +51,7 @@ internal static class SudoRefusal
                 : null;
     }
 
-    // The shell's own words: "sh: 1: exec: sudo: not found", "sh: line 1: exec: sudo: not found", "sudo: command not found".
+    // Matches the shell's messages: "sh: 1: exec: sudo: not found", "sh: line 1: exec: sudo: not found", "sudo: command not found".
     private static bool IsMissing(string line) =>
         line.TrimEnd().EndsWith("sudo: not found", StringComparison.Ordinal)
         || line.TrimEnd().EndsWith("sudo: command not found", StringComparison.Ordinal)

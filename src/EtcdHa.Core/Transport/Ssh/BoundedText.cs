@@ -2,10 +2,12 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Ssh;
 
-/// <summary>Reads a file that may have no end, such as a device, in as much memory as it has text.</summary>
+/// <summary>
+/// Reads text up to a size limit, because a file such as a device may be endless. Memory use grows with the text, not with the limit.
+/// </summary>
 internal static class BoundedText
 {
-    /// <returns>Null when it has more characters than the most.</returns>
+    /// <returns>The text; null if it has more than <paramref name="most"/> characters.</returns>
     public static string? Read(TextReader reader, int most)
     {
         StringBuilder text = new();

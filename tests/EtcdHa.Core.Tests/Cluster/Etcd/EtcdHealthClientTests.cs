@@ -264,7 +264,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         IReadOnlyList<string> texts = BootstrapIds.Explain(
             topology, [.. rows.Select((row, i) => new RunningIds(topology.Members[i], row.ClusterId, row.MemberId))]);
         Assert.Equal(("", ""), (texts[0], texts[1]));
-        Assert.StartsWith($"infra2 runs in cluster {rows[2].ClusterId}, the others in the topology's cluster {rows[0].ClusterId}", texts[2], StringComparison.Ordinal);
+        Assert.StartsWith($"infra2 runs in cluster {rows[2].ClusterId}, but the other members run in the topology's cluster {rows[0].ClusterId}", texts[2], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -162,7 +162,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(nameless, "localhost"), _credentials).Guarded();
 
-        Assert.Equal("server certificate is not valid for localhost (it names no host)", row.Error);
+        Assert.Equal("server certificate is not valid for localhost (it has no SANs)", row.Error);
     }
 
     [Theory]

@@ -43,7 +43,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
         ClusterView promoted = await ChangeAsync(new LearnerPromoted("9"), EtcdQuorumStep.Promote, MakeAndLose);
 
-        Assert.Equal("let learner 9 vote", Assert.Single(_sent));
+        Assert.Equal("promote learner 9", Assert.Single(_sent));
         Assert.Equal(4, promoted.Quorum.Voters);
     }
 

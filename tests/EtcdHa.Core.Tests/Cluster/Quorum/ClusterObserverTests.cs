@@ -15,7 +15,7 @@ public sealed class ClusterObserverTests
     {
         EtcdQuorumMember third = await UncountedAsync(memberId: "1", clusterId: "c");
 
-        Assert.Equal((EtcdMemberService.Unknown, "another member, 1, answers at its URL"), (third.Service, third.Reason));
+        Assert.Equal((EtcdMemberService.Unknown, "a different member, 1, responds at this member's URL"), (third.Service, third.Reason));
     }
 
     [Theory]
@@ -25,7 +25,7 @@ public sealed class ClusterObserverTests
     {
         EtcdQuorumMember third = await UncountedAsync(memberId, clusterId: "d");
 
-        Assert.Equal((EtcdMemberService.NotServing, "it runs in another cluster, d"), (third.Service, third.Reason));
+        Assert.Equal((EtcdMemberService.NotServing, "the member belongs to another cluster, d"), (third.Service, third.Reason));
     }
 
     private async Task<EtcdQuorumMember> UncountedAsync(string memberId, string clusterId)

@@ -119,7 +119,7 @@ public sealed class QuorumGuardTests
         HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
         var manifest = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(before.Manifest!), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
-        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, before, new StepChange(manifest, manifest.Path, null, EtcdChange.Restarted, "asked for")), Token);
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, before, new StepChange(manifest, manifest.Path, null, EtcdChange.Restarted, "requested")), Token);
         cluster.StartEtcd("infra0");
         isBack = false;
 

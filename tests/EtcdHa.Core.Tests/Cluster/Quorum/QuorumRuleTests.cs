@@ -80,14 +80,14 @@ public sealed partial class QuorumRuleTests
     {
         EtcdQuorumDecision add = Decide(View("NSS"), Add);
 
-        Assert.Equal((Wait, "2 of 4 serve with one member more, quorum 3: infra0: down"), (add.Verdict, add.Text));
-        Assert.Equal("Bring up infra0 first, or take it out (Remove-EtcdMember) or replace it (Repair-EtcdMember).", add.Remedy);
+        Assert.Equal((Wait, "2 of 4 voters are healthy once a member is added, quorum 3: infra0: down"), (add.Verdict, add.Text));
+        Assert.Equal("Bring up infra0 first, or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember).", add.Remedy);
         Assert.Equal(Go, Decide(View("NSS"), Remove).Verdict);
     }
 
     [Fact]
     public void Fault48_A_healthy_member_is_not_removed_beside_a_dead_one()
-        => Assert.Equal("Wait: 1 of 2 serve once infra0 is removed, quorum 2: infra2: down", Decide(View("SSN"), Remove).ToString());
+        => Assert.Equal("Wait: 1 of 2 voters are healthy once infra0 is removed, quorum 2: infra2: down", Decide(View("SSN"), Remove).ToString());
 
     [Fact]
     public void Members_that_the_topology_does_not_have_count()
@@ -170,12 +170,12 @@ public sealed partial class QuorumRuleTests
 
     // The way back, while a member is still old, and once a downgrade is enabled.
     [InlineData("3.7.0 3.7.0 3.6.11", null, "3.6.11", null)]
-    [InlineData("3.7.0 3.7.0 3.7.0", "3.7.0", "3.6.14", "the minor before")]
+    [InlineData("3.7.0 3.7.0 3.7.0", "3.7.0", "3.6.14", "-Downgrade")]
     [InlineData("3.7.0 3.7.0 3.7.0", "3.6.0", "3.6.14", null)]
 
     // While a member's version is not known, etcd keeps to what it was.
     [InlineData("? 3.5.30 3.5.30", null, "3.4.23", null)]
-    [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "the minor before")]
+    [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "-Downgrade")]
     public void An_etcd_is_followed_only_by_one_that_may_follow_it(string running, string? storage, string wanted, string? told)
     {
         ClusterView view = View("SSS");

@@ -17,7 +17,7 @@ public sealed class KubeadmConfigImportTests
 
         EtcdTopology page = TopologyRules.Validate(Samples.Page("v" + version["kubeadm-".Length..])).Topology;
         Assert.Equal(TopologyFile.Write(page), TopologyFile.Write(read.Topology));
-        Assert.DoesNotContain(read.Warnings, w => w.Contains("No file", StringComparison.Ordinal));
+        Assert.DoesNotContain(read.Warnings, w => w.Contains("No configuration file", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = Read(text);
 
         Assert.Equal(["infra0", "infra1", "infra2"], read.Topology.Members.Select(m => m.Name));
-        Assert.Contains(read.Warnings, w => w.Contains("No file of infra", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("No configuration file was specified for infra", StringComparison.Ordinal));
         EtcdMember member = read.Topology.Members.Single(m => text.Contains($"    name: {m.Name}\n", StringComparison.Ordinal));
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, member));
     }
@@ -86,14 +86,14 @@ public sealed class KubeadmConfigImportTests
     public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
 
     [Theory]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen on https://10.0.0.6:2380 only")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379", "etcd will listen on https://10.0.0.6:2379 only")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "has http://127.0.0.1:2379 besides")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "has https://localhost:2379 besides")]
-    [InlineData("value: new", "value: existing", "in a member's first start only")]
-    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "they are taken from initial-cluster")]
-    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is taken to be v1.36.3")]
-    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is taken to be v1.36.3")]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen only on https://10.0.0.6:2380")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379", "etcd will listen only on https://10.0.0.6:2379")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "also includes http://127.0.0.1:2379.")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "also includes https://localhost:2379.")]
+    [InlineData("value: new", "value: existing", "only on a member's first start")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "uses the values from initial-cluster")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is treated as v1.36.3")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is treated as v1.36.3")]
     public void B14_B15_B18_What_people_have_and_a_topology_has_not_is_a_warning(string page, string theirs, string warning)
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
@@ -159,7 +159,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = Read(text);
 
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, read.Topology.Members[0]));
-        Assert.Contains(read.Warnings, w => w.Contains("etcd takes 'http://127.0.0.1:2391'; 'http://127.0.0.1:2381' has no effect", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("etcd uses 'http://127.0.0.1:2391'. Ignored: 'http://127.0.0.1:2381'", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class KubeadmConfigImportTests
             .Replace("value: https://10.0.0.6:2379", "value: https://10.0.0.6:2379,https://127.0.0.1:2379", StringComparison.Ordinal)
             .Replace("name: advertise-client-urls\n          value: https://10.0.0.6:2379,https://127.0.0.1:2379", "name: advertise-client-urls\n          value: https://10.0.0.6:2379", StringComparison.Ordinal);
 
-        Assert.Contains(Read(text).Warnings, w => w.Contains("https://127.0.0.1:2379 besides", StringComparison.Ordinal));
+        Assert.Contains(Read(text).Warnings, w => w.Contains("also includes https://127.0.0.1:2379.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
 
         Assert.Equal("v1beta4", read.Topology.KubeadmApiVersion);
-        Assert.Contains(read.Warnings, w => w.Contains("does not read v1beta1", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("does not support v1beta1", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -218,7 +218,7 @@ public sealed class KubeadmConfigImportTests
 
         EtcdTopologyException error = Refused("KubeadmConfigContradiction", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
 
-        Assert.Contains("0.yaml and 1.yaml contradict each other in " + what, error.Message, StringComparison.Ordinal);
+        Assert.Contains("0.yaml and 1.yaml have different values for " + what, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -291,7 +291,7 @@ public sealed class KubeadmConfigImportTests
 
         EtcdTopologyException error = Refused("KubeadmConfigMemberTwice", text, text);
 
-        Assert.Contains("0.yaml and 1.yaml are both for member 'infra0'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("0.yaml and 1.yaml both configure member 'infra0'", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

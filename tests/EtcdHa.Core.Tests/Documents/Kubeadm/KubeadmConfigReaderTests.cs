@@ -81,10 +81,10 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Theory]
-    [InlineData("certificatesDir: *nothing", "(3,18): not YAML: the alias nothing, without an anchor before it,")]
+    [InlineData("certificatesDir: *nothing", "(3,18): the file is not valid YAML: the alias nothing without a preceding anchor")]
     [InlineData("etcd: &a { local: *a }", "(3,19)")]
     [InlineData("etcd:\n  <<: text", "(4,7)")]
-    [InlineData("etcd: { <<: { local: {} }, local: {}, local: {} }", "given twice")]
+    [InlineData("etcd: { <<: { local: {} }, local: {}, local: {} }", "appears twice")]
     public void An_alias_of_nothing_is_refused_with_its_place(string line, string said) => Assert.Contains(
         said, Assert.Throws<EtcdTopologyException>(() => KubeadmConfigReader.Read(Cluster + line, "f")).Message, StringComparison.Ordinal);
 
@@ -94,7 +94,7 @@ public sealed class KubeadmConfigReaderTests
         KubeadmConfigFile file = KubeadmConfigReader.Read(Cluster + "etcd: { local: { extraEnvs: [{ name: A, value: x }, { name: B, value: w }, { name: A, value: z }] } }", "f");
 
         Assert.Equal(["A=z", "B=w"], file.Config.ExtraEnvs.Select(e => e.ToString()));
-        Assert.Contains("variable A is given more than once", Assert.Single(file.Warnings), StringComparison.Ordinal);
+        Assert.Contains("variable A is set more than once", Assert.Single(file.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class KubeadmConfigReaderTests
     {
         EtcdTopologyException error = Refused($"apiVersion: kubeadm.k8s.io/{api}\nkind: ClusterConfiguration\n", "KubeadmConfigApiVersionTooOld");
 
-        Assert.Contains($"Use kubeadm {kubeadm} and run 'kubeadm config migrate", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains($"kubeadm {kubeadm}: run 'kubeadm config migrate", error.RecommendedAction, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -194,8 +194,8 @@ public sealed class KubeadmConfigReaderTests
 
         Assert.Equal(
             [
-                "config.yaml: left out, as they say nothing about etcd: documents of kind KubeletConfiguration, JoinConfiguration.",
-                "config.yaml: left out, as they say nothing about etcd: nodeRegistration.criSocket, nodeRegistration.taints, localAPIEndpoint.bindPort, timeouts.etcdAPICall, networking, apiServer.extraArgs.",
+                "config.yaml: ignored document kinds that do not affect etcd: KubeletConfiguration, JoinConfiguration.",
+                "config.yaml: ignored fields that do not affect etcd: nodeRegistration.criSocket, nodeRegistration.taints, localAPIEndpoint.bindPort, timeouts.etcdAPICall, networking, apiServer.extraArgs.",
             ],
             file.Warnings);
     }

@@ -15,11 +15,11 @@ public sealed class KubeletChoiceTests
     {
         EtcdHostException error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.Flags113), "v1.15.0", Docker);
         Assert.Equal("KubeletFlagRemoved", error.ErrorId);
-        Assert.Contains("its kubelet is v1.15.0, and the drop-in of generation Flags113 has --allow-privileged, which kubelet 1.15 removed", error.Message, StringComparison.Ordinal);
+        Assert.Contains("is v1.15.0, but the drop-in of generation Flags113 uses --allow-privileged, which was removed in kubelet 1.15", error.Message, StringComparison.Ordinal);
         Assert.Contains("-Generation Flags115", error.RecommendedAction, StringComparison.Ordinal);
 
         error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.Flags123), "v1.27.0", Containerd);
-        Assert.Contains("--container-runtime, which kubelet 1.27 removed", error.Message, StringComparison.Ordinal);
+        Assert.Contains("--container-runtime, which was removed in kubelet 1.27", error.Message, StringComparison.Ordinal);
         Assert.Contains("-Generation ConfigFile", error.RecommendedAction, StringComparison.Ordinal);
     }
 
@@ -98,7 +98,7 @@ public sealed class KubeletChoiceTests
     {
         EtcdHostException error = Refused(new KubeletOptions(CgroupDriver: "cgroupfs"), "v1.33.1", Containerd);
         Assert.Equal("CgroupDriverMismatch", error.ErrorId);
-        Assert.Contains("the cgroup driver is to be cgroupfs, but that of Containerd (unix:///run/containerd/containerd.sock) is systemd", error.Message, StringComparison.Ordinal);
+        Assert.Contains("cgroup driver is cgroupfs, but Containerd (unix:///run/containerd/containerd.sock) uses systemd", error.Message, StringComparison.Ordinal);
         Assert.Contains("/etc/containerd/config.toml", error.RecommendedAction, StringComparison.Ordinal);
     }
 
@@ -107,7 +107,7 @@ public sealed class KubeletChoiceTests
     {
         ObservedRuntime two = Containerd with { Version = new Version(2, 0, 0) };
         var options = new KubeletOptions(CgroupDriver: "cgroupfs");
-        Assert.Contains("takes its cgroup driver, systemd, from", Assert.Single(Decide(options, "v1.34.0", two).Warnings), StringComparison.Ordinal);
+        Assert.Contains("gets its cgroup driver (systemd) from", Assert.Single(Decide(options, "v1.34.0", two).Warnings), StringComparison.Ordinal);
         Assert.Equal("CgroupDriverMismatch", Refused(options, "v1.33.9", two).ErrorId);
         Assert.Equal("CgroupDriverMismatch", Refused(options, "v1.34.0", Containerd).ErrorId);
     }
@@ -117,7 +117,7 @@ public sealed class KubeletChoiceTests
     {
         KubeletSettings settings = Decide(new KubeletOptions(), "v1.36.3", Containerd with { CgroupDriver = null });
         Assert.Equal("systemd", settings.CgroupDriver);
-        Assert.Contains("could not be told", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+        Assert.Contains("could not be determined", Assert.Single(settings.Warnings), StringComparison.Ordinal);
         Assert.Empty(Decide(new KubeletOptions(CgroupDriver: "cgroupfs"), "v1.36.3", Containerd with { CgroupDriver = null }).Warnings);
     }
 

@@ -27,16 +27,16 @@ public sealed class CertificateChecksTests : IDisposable
 
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf), document.NotBefore));
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf), document.NotAfter));
-        Assert.Equal(["expired since 2027-11-23 05:19:51 UTC"], Check(leaf.Pem, Make.Key(leaf), document.NotAfter.AddSeconds(1)));
+        Assert.Equal(["expired on 2027-11-23 05:19:51 UTC"], Check(leaf.Pem, Make.Key(leaf), document.NotAfter.AddSeconds(1)));
         Assert.Equal(["not valid before 2026-11-23 05:14:51 UTC"], Check(leaf.Pem, Make.Key(leaf), document.NotBefore.AddSeconds(-1)));
     }
 
     [Theory]
-    [InlineData("", "no certificate in PEM form")]
-    [InlineData("garbage", "no certificate in PEM form")]
-    [InlineData("-----BEGIN TRUSTED CERTIFICATE-----\nAAAA\n-----END TRUSTED CERTIFICATE-----\n", "no certificate in PEM form, but TRUSTED CERTIFICATE")]
+    [InlineData("", "no certificate in PEM format")]
+    [InlineData("garbage", "no certificate in PEM format")]
+    [InlineData("-----BEGIN TRUSTED CERTIFICATE-----\nAAAA\n-----END TRUSTED CERTIFICATE-----\n", "no certificate in PEM format (found TRUSTED CERTIFICATE)")]
     [InlineData("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "the certificate is damaged")]
-    [InlineData("-----BEGIN CERTIFICATE-----\n!!!!\n-----END CERTIFICATE-----\n", "no certificate in PEM form")]
+    [InlineData("-----BEGIN CERTIFICATE-----\n!!!!\n-----END CERTIFICATE-----\n", "no certificate in PEM format")]
     public void Text_that_is_no_certificate_is_named_as_that(string text, string finding)
         => Assert.Equal([finding], Check(text, null));
 
@@ -54,7 +54,7 @@ public sealed class CertificateChecksTests : IDisposable
         using PemWithKey leaf = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.ServerName, new EtcdMember("infra0", "10.0.0.9")));
         using PemWithKey other = Make.Leaf(_authority, _server);
 
-        Assert.Equal(["the key is missing", "SAN missing: IP 10.0.0.6", "SAN not asked for: IP 10.0.0.9"], Check(leaf.Pem, null));
+        Assert.Equal(["the key is missing", "SAN missing: IP 10.0.0.6", "unexpected SAN: IP 10.0.0.9"], Check(leaf.Pem, null));
         Assert.Contains("the key belongs to another certificate", Check(leaf.Pem, Make.Key(other)));
     }
 
@@ -64,7 +64,7 @@ public sealed class CertificateChecksTests : IDisposable
         using PemWithKey client = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.HealthcheckClientName));
         Assert.Equal(
             [
-                "key algorithm is ECDSA-P256, the topology asks for RSA-2048",
+                "key algorithm is ECDSA-P256, but the topology specifies RSA-2048",
                 "common name is 'kube-etcd-healthcheck-client', not 'infra0'",
                 "SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1",
                 "extended key usage is clientAuth, not serverAuth, clientAuth",
@@ -74,7 +74,7 @@ public sealed class CertificateChecksTests : IDisposable
 
     [Fact]
     public void A_CA_in_the_place_of_a_leaf_is_seen()
-        => Assert.Contains("it is a certificate authority, not a leaf", Check(_authority.Pem, Make.Key(_authority)));
+        => Assert.Contains("the certificate is a CA, not a leaf certificate", Check(_authority.Pem, Make.Key(_authority)));
 
     [Fact]
     public void Another_CA_of_the_same_name_is_told_apart_by_its_signature()
@@ -82,7 +82,7 @@ public sealed class CertificateChecksTests : IDisposable
         using PemWithKey stranger = Make.Authority();
         using PemWithKey leaf = Make.Leaf(stranger, _server);
 
-        Assert.Equal(["signed by another CA that is also called 'CN=etcd-ca'"], Check(leaf.Pem, Make.Key(leaf)));
+        Assert.Equal(["signed by another CA with the same name, 'CN=etcd-ca'"], Check(leaf.Pem, Make.Key(leaf)));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class CertificateChecksTests : IDisposable
         using PemWithKey stranger = Make.Authority(EtcdKeyAlgorithm.Rsa2048);
         using PemWithKey leaf = Make.Leaf(stranger, _server);
 
-        Assert.Equal(["signed by another CA that is also called 'CN=etcd-ca'"], Check(leaf.Pem, Make.Key(leaf)));
+        Assert.Equal(["signed by another CA with the same name, 'CN=etcd-ca'"], Check(leaf.Pem, Make.Key(leaf)));
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class CertificateChecksTests : IDisposable
         der[name + 5] = (byte)'1';
         string tampered = Pem.Write(Pem.Certificate, der);
 
-        Assert.Contains("signed by another CA that is also called 'CN=etcd-ca'", Check(tampered, Make.Key(leaf)));
+        Assert.Contains("signed by another CA with the same name, 'CN=etcd-ca'", Check(tampered, Make.Key(leaf)));
     }
 
     [Fact]
@@ -218,7 +218,7 @@ public sealed class CertificateChecksTests : IDisposable
 
         Assert.Equal("the key is encrypted; kubeadm and etcd read only unencrypted keys", Problem(encrypted));
         Assert.Equal("the key is encrypted; kubeadm and etcd read only unencrypted keys", Problem("-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
-        Assert.Equal("no private key in PEM form", Problem(""));
+        Assert.Equal("no private key in PEM format", Problem(""));
         Assert.Equal("the private key is damaged", Problem("-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
         Assert.Equal("the private key is damaged", Problem("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"));
         Assert.Equal("key algorithm Ed25519 is neither RSA nor ECDSA", Problem(Foreign.Ed25519Key));

@@ -31,7 +31,7 @@ public sealed class CertificateReviewTests
 
         EtcdFoundCertificate foreign = Of(Leaf.Pem, other.Pem, Server);
         Assert.Equal((EtcdCertificateState.WrongCa, null), (foreign.State, foreign.AuthoritySha256));
-        Assert.Equal("signed by another CA that is also called 'CN=etcd-ca'", Assert.Single(foreign.Findings).Text);
+        Assert.Equal("signed by another CA with the same name, 'CN=etcd-ca'", Assert.Single(foreign.Findings).Text);
 
         using var root = new TestCa();
         using var intermediate = new TestCa(root);

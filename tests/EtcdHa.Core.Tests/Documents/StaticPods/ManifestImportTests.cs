@@ -140,7 +140,7 @@ public sealed class ManifestImportTests
         ValidatedTopology read = ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
 
         Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(read.Topology));
-        Assert.StartsWith("infra0: etcd has its settings from /etc/etcd/etcd.conf.yaml.", read.Warnings[0], StringComparison.Ordinal);
+        Assert.StartsWith("infra0: etcd reads its settings from /etc/etcd/etcd.conf.yaml.", read.Warnings[0], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -38,7 +38,7 @@ public sealed class StagedClientTests : IDisposable
 
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(Read);
 
-        Assert.Equal(("StagingFileMissing", $"infra1: {_folder["infra1/pki/" + name]} is not in the staging folder."), (error.ErrorId, error.Message));
+        Assert.Equal(("StagingFileMissing", $"infra1: {_folder["infra1/pki/" + name]} is missing from the staging folder."), (error.ErrorId, error.Message));
         Assert.StartsWith("Run New-EtcdCertificateSet ", error.RecommendedAction, StringComparison.Ordinal);
     }
 
@@ -46,7 +46,7 @@ public sealed class StagedClientTests : IDisposable
     [InlineData("etcd/peer.key", "apiserver-etcd-client.key", "apiserver-etcd-client.crt: the key belongs to another certificate")]
     [InlineData("etcd/server.crt", "apiserver-etcd-client.crt", "common name is 'infra1', not 'kube-apiserver-etcd-client'")]
     [InlineData("etcd/healthcheck-client.crt", "apiserver-etcd-client.crt", "common name is 'kube-etcd-healthcheck-client', not 'kube-apiserver-etcd-client'")]
-    [InlineData("etcd/peer.crt", "etcd/ca.crt", "etcd/ca.crt: it is not a certificate authority")]
+    [InlineData("etcd/peer.crt", "etcd/ca.crt", "etcd/ca.crt: the certificate is not a certificate authority")]
     public async Task A_file_in_the_place_of_another_is_told(string from, string to, string finding)
     {
         await StageAsync();
@@ -59,8 +59,8 @@ public sealed class StagedClientTests : IDisposable
     public async Task A_certificate_of_another_CA_or_another_time_is_told()
     {
         await StageAsync();
-        AssertWrong("apiserver-etcd-client.crt: expired since 2027-11-23", Make.Now.AddYears(2));
-        AssertWrong("etcd/ca.crt: expired since", Make.Now.AddYears(20));
+        AssertWrong("apiserver-etcd-client.crt: expired on 2027-11-23", Make.Now.AddYears(2));
+        AssertWrong("etcd/ca.crt: expired on", Make.Now.AddYears(20));
         AssertWrong("apiserver-etcd-client.crt: not valid before", Make.Now.AddDays(-1));
 
         File.WriteAllText(_folder["infra1/pki/etcd/ca.crt"], Make.Authority().Pem);

@@ -30,10 +30,10 @@ public sealed class StepComparerTests
     }
 
     [Theory]
-    [InlineData("root:root", "644", true, "mode 0644, wanted 0600")]
-    [InlineData("ubuntu:ubuntu", "600", true, "owner ubuntu:ubuntu, wanted root:root")]
+    [InlineData("root:root", "644", true, "mode 0644, desired 0600")]
+    [InlineData("ubuntu:ubuntu", "600", true, "owner ubuntu:ubuntu, desired root:root")]
     [InlineData("root:root", "600", false, "content differs")]
-    [InlineData("etcd:root", "640", false, "content differs; owner etcd:root, wanted root:root; mode 0640, wanted 0600")]
+    [InlineData("etcd:root", "640", false, "content differs; owner etcd:root, desired root:root; mode 0640, desired 0600")]
     public void A_file_that_differs_is_replaced_and_every_difference_is_named(string owner, string mode, bool sameContent, string reason)
     {
         StepChange change = Compare(Key, File(owner, mode, sameContent ? Key.Sha256 : new string('0', 64)));

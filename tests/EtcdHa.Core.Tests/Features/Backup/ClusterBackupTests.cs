@@ -132,7 +132,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         Assert.Equal(("infra1", true, EtcdSnapshotProof.Proven), (backup.Source, backup.IsVerified, backup.Snapshot.LiveProof));
         Assert.Contains("data of infra0", _warnings[0], StringComparison.Ordinal);
-        Assert.StartsWith("1 of 3 members have other data", _warnings[1], StringComparison.Ordinal);
+        Assert.StartsWith("1 of 3 members have data that differs", _warnings[1], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), _ => { }));
 
-        Assert.Contains("none runs there", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no running etcd", error.Message, StringComparison.Ordinal);
     }
 
     private static async Task<BootedSnapshot> BootAsync(TestHost host, TestEtcdCluster etcd, string path, Action<long> progress)

@@ -86,9 +86,9 @@ public sealed class CertificateInspectorTests : IDisposable
     }
 
     [Theory]
-    [InlineData("etcd/peer.crt", "rm", EtcdCertificateState.Missing, "not there")]
-    [InlineData("etcd/peer.crt", "truncate -s 0", EtcdCertificateState.Unreadable, "no certificate in PEM form")]
-    [InlineData("etcd/peer.key", "rm", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key is not there")]
+    [InlineData("etcd/peer.crt", "rm", EtcdCertificateState.Missing, "missing")]
+    [InlineData("etcd/peer.crt", "truncate -s 0", EtcdCertificateState.Unreadable, "no certificate in PEM format")]
+    [InlineData("etcd/peer.key", "rm", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key is missing")]
     [InlineData("etcd/peer.key", "truncate -s 9", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key cannot be read as an unencrypted private key")]
     [InlineData("etcd/peer.key", "cp {server}", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key belongs to another certificate")]
     [InlineData("etcd/peer.key", "chmod 640", EtcdCertificateState.WeakMode, "mode of /etc/kubernetes/pki/etcd/peer.key is 0640")]

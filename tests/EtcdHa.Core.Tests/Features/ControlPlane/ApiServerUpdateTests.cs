@@ -11,8 +11,8 @@ public sealed class ApiServerUpdateTests
     public void A_healthy_learner_and_a_healthy_member_of_another_cluster_serve_no_API_server()
     {
         Assert.Equal("", ApiServerUpdate.Unserved([Served, Served]));
-        Assert.Equal("infra0: it is a learner", ApiServerUpdate.Unserved([Served, Served with { IsLearner = true }]));
-        Assert.Equal("they are members of different clusters: a1, b2", ApiServerUpdate.Unserved([Served, Served with { ClusterId = "b2" }]));
+        Assert.Equal("infra0: the member is a learner", ApiServerUpdate.Unserved([Served, Served with { IsLearner = true }]));
+        Assert.Equal("the members belong to different clusters: a1, b2", ApiServerUpdate.Unserved([Served, Served with { ClusterId = "b2" }]));
         Assert.Equal(
             "infra0: connection refused", ApiServerUpdate.Unserved([Served, Served with { Healthy = false, ClusterId = null, Error = "connection refused" }]));
     }

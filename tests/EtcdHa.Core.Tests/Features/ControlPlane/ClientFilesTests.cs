@@ -66,7 +66,7 @@ public sealed class ClientFilesTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
 
         Assert.Equal("ClientAuthorityDiffers", error.ErrorId);
-        Assert.StartsWith($"{TestHost.HostName}: {Pki}/etcd/ca.crt is another", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{TestHost.HostName}: the CA in {Pki}/etcd/ca.crt differs", error.Message, StringComparison.Ordinal);
         Assert.Equal(before, host.Snapshot());
         Assert.Equal("/etc/other/etcd/ca.crt", (await CopyAsync(host, "/etc/other/")).CaFile);
         Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceAuthority: true)).Status);

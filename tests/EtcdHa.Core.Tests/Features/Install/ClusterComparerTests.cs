@@ -37,7 +37,7 @@ public sealed class ClusterComparerTests
 
         Assert.Contains("Mode /etc/kubernetes/pki/etcd/server.key: 0644, expected 0600", rows);
         Assert.Contains("Owner /etc/kubernetes/pki/etcd/ca.crt: ubuntu:ubuntu, expected root:root", rows);
-        Assert.Contains("File /etc/kubernetes/pki/etcd/peer.crt: not there, expected a file", rows);
+        Assert.Contains("File /etc/kubernetes/pki/etcd/peer.crt: missing, expected a file", rows);
         Assert.Contains($"Mode {cluster.Topology.DataDirectory}: 0755, expected 0700", rows);
     }
 
@@ -63,7 +63,7 @@ public sealed class ClusterComparerTests
         Assert.Equal("ManifestFlag --snapshot-count: \uFFFD[2J, expected 10000", (await CompareAsync(cluster))[0]);
 
         cluster.Host.Write(MemberSteps.ManifestPath, "not a pod\n", "600");
-        Assert.Equal("Manifest /etc/kubernetes/manifests/etcd.yaml: not such a manifest, expected a pod that runs etcd", (await CompareAsync(cluster))[0]);
+        Assert.Equal("Manifest /etc/kubernetes/manifests/etcd.yaml: not an etcd manifest, expected a pod that runs etcd", (await CompareAsync(cluster))[0]);
     }
 
     [Fact]
@@ -104,9 +104,9 @@ public sealed class ClusterComparerTests
 
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
-        Assert.Contains(rows, r => r.StartsWith("Key /etc/kubernetes/pki/etcd/peer.key: belongs to another certificate", StringComparison.Ordinal));
-        Assert.Contains(rows, r => r.StartsWith("Certificate /etc/kubernetes/pki/etcd/ca.crt: it is not a certificate authority", StringComparison.Ordinal));
-        Assert.Contains(rows, r => r.Contains("another CA than the staging folder's", StringComparison.Ordinal));
+        Assert.Contains(rows, r => r.StartsWith("Key /etc/kubernetes/pki/etcd/peer.key: does not match", StringComparison.Ordinal));
+        Assert.Contains(rows, r => r.StartsWith("Certificate /etc/kubernetes/pki/etcd/ca.crt: the certificate is not a certificate authority", StringComparison.Ordinal));
+        Assert.Contains(rows, r => r.Contains("differs from the CA in the staging folder", StringComparison.Ordinal));
         Assert.DoesNotContain(rows, r => r.Contains("PRIVATE", StringComparison.Ordinal));
     }
 
@@ -146,7 +146,7 @@ public sealed class ClusterComparerTests
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Unit(load: "not-found", active: "inactive", sub: "dead", file: "");
 
-        Assert.Contains("there is no kubelet.service", (await CompareAsync(cluster))[0], StringComparison.Ordinal);
+        Assert.Contains("kubelet.service was not found", (await CompareAsync(cluster))[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public sealed class ClusterComparerTests
 
         Assert.Equal(4, rows.Length);
         Assert.All(rows, r => Assert.Equal((EtcdCheckSeverity.Warning, "30 days or more (Update-EtcdCertificate renews it)"), (r.Severity, r.Expected)));
-        string warning = Assert.Single((await cluster.PlanAsync()).Warnings, w => w.StartsWith("Certificates end within 30 days, ", StringComparison.Ordinal));
+        string warning = Assert.Single((await cluster.PlanAsync()).Warnings, w => w.StartsWith("Certificates expire within 30 days, ", StringComparison.Ordinal));
         Assert.Contains("infra0 etcd/peer, ", warning, StringComparison.Ordinal);
         Assert.Contains("Update-EtcdCertificate -Within 30d", warning, StringComparison.Ordinal);
     }

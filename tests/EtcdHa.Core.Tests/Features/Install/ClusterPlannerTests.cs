@@ -41,9 +41,9 @@ public sealed class ClusterPlannerTests
         Assert.All(plan.Steps.Where(s => s.Target.EndsWith(".yaml", StringComparison.Ordinal)), s => Assert.NotNull(s.After.Sha256));
         EtcdPlanStep manifest = plan.Steps[^1];
         Assert.Equal((MemberSteps.ManifestPath, EtcdChange.Created, false), (manifest.Target, manifest.Change, manifest.RestartsEtcd));
-        Assert.Equal("etcd on infra0 starts; 0 of 1 run, quorum 1", manifest.QuorumEffect);
+        Assert.Equal("etcd on infra0 starts; 0 of 1 running, quorum 1", manifest.QuorumEffect);
         Assert.Equal("kubelet.service", plan.Steps.Single(s => s.Change == EtcdChange.Restarted).RestartsUnit);
-        Assert.Matches(@"^Plan: \d+ to create, 1 kubelet restart on 1 host; no member runs yet\.$", plan.Summary);
+        Assert.Matches(@"^Plan: \d+ to create, 1 kubelet restart on 1 host; no member is running yet\.$", plan.Summary);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class ClusterPlannerTests
         EtcdPlan plan = await cluster.PlanAsync();
 
         Assert.Empty(plan.Steps);
-        Assert.Equal("No changes: 1 host and the staging folder are as the topology wants them.", plan.Summary);
+        Assert.Equal("No changes: 1 host and the staging folder match the topology.", plan.Summary);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class ClusterPlannerTests
 
         Assert.Equal(2, plan.Steps.Count);
         (EtcdPlanStep key, EtcdPlanStep pod) = (plan.Steps[0], plan.Steps[1]);
-        Assert.Equal(("mode 0644, wanted 0600", "0644", "0600", ""), (key.Reason, key.Before!.Mode, key.After.Mode, key.Diff));
+        Assert.Equal(("mode 0644, desired 0600", "0644", "0600", ""), (key.Reason, key.Before!.Mode, key.After.Mode, key.Diff));
         Assert.Equal(key.Before.Sha256, key.After.Sha256);
         Assert.Equal(("content differs", Sha256(manifest)), (pod.Reason, pod.After.Sha256));
         Assert.Contains("-    - --snapshot-count=5\n+    - --snapshot-count=10000\n", pod.Diff, StringComparison.Ordinal);

@@ -17,7 +17,7 @@ public sealed class InstallProcedureClusterTests
         EtcdPlan plan = await ChangedAsync(cluster);
 
         Assert.Equal((3, true), (plan.Steps.Count(s => s.RestartsEtcd), plan.KeepsQuorum));
-        Assert.All(plan.Steps.Where(s => s.RestartsEtcd), s => Assert.Equal($"etcd on {s.Member} restarts; 2 of 3 stay, quorum 2", s.QuorumEffect));
+        Assert.All(plan.Steps.Where(s => s.RestartsEtcd), s => Assert.Equal($"etcd on {s.Member} restarts; 2 of 3 stay healthy, quorum 2", s.QuorumEffect));
         EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0" });
 
         Assert.Equal((EtcdRunOutcome.Completed, ""), (run.Outcome, run.Reason));
@@ -39,7 +39,7 @@ public sealed class InstallProcedureClusterTests
         Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
         Assert.All(run.Steps.Where(r => r.Step.Member?.Name is "infra0" or "infra2" && r.Step.HostName is not null), r => Assert.Equal(EtcdPlanStepOutcome.Skipped, r.Outcome));
-        Assert.Contains(run.Steps, r => r.Error.StartsWith("not disturbed: infra1", StringComparison.Ordinal) || r.Error.Contains("infra1: down", StringComparison.Ordinal));
+        Assert.Contains(run.Steps, r => r.Error.StartsWith("skipped after a failure: infra1", StringComparison.Ordinal) || r.Error.Contains("infra1: down", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class InstallProcedureClusterTests
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" }));
 
         Assert.Equal("EtcdPlanDrifted", error.ErrorId);
-        Assert.Contains("would not any more: etcd on infra0 restarts; 1 of 3 stay, quorum 2: QUORUM IS LOST", error.Message, StringComparison.Ordinal);
+        Assert.Contains("loss of quorum: etcd on infra0 restarts; 1 of 3 stay healthy, quorum 2: QUORUM IS LOST", error.Message, StringComparison.Ordinal);
         Assert.Empty(_placed);
     }
 
@@ -125,7 +125,7 @@ public sealed class InstallProcedureClusterTests
 
         Assert.False(plan.KeepsQuorum);
         Assert.Contains("QUORUM IS LOST", plan.Summary, StringComparison.Ordinal);
-        Assert.Equal("etcd on infra0 restarts; 0 of 1 stay, quorum 1: QUORUM IS LOST until it is back", Assert.Single(plan.Steps, s => s.RestartsEtcd).QuorumEffect);
+        Assert.Equal("etcd on infra0 restarts; 0 of 1 stay healthy, quorum 1: QUORUM IS LOST until the member recovers", Assert.Single(plan.Steps, s => s.RestartsEtcd).QuorumEffect);
         Assert.Equal(EtcdRunOutcome.Completed, (await cluster.RunAsync(plan, mayLoseQuorum: true)).Outcome);
         Assert.Equal(["infra0"], _placed);
     }

@@ -34,7 +34,7 @@ public sealed class InstallProcedureTests
 
         string why = await new HealthReasons(cluster.Hosts).OfAsync(cluster.Topology, [row], default);
 
-        Assert.StartsWith("infra0: refused (the kubelet does not run;", why, StringComparison.Ordinal);
+        Assert.StartsWith("infra0: refused (the kubelet is not running;", why, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,8 +85,8 @@ public sealed class InstallProcedureTests
     }
 
     [Theory]
-    [InlineData("/etc/kubernetes/manifests/etcd.yaml", "was not there, is ubuntu:ubuntu 0644")]
-    [InlineData("/etc/kubernetes/pki/etcd/server.key", "was not there, is ubuntu:ubuntu 0644")]
+    [InlineData("/etc/kubernetes/manifests/etcd.yaml", "was absent, but is now ubuntu:ubuntu 0644")]
+    [InlineData("/etc/kubernetes/pki/etcd/server.key", "was absent, but is now ubuntu:ubuntu 0644")]
     public async Task A_host_that_changed_since_is_refused_by_name_before_anything_is_touched(string path, string expected)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
@@ -142,7 +142,7 @@ public sealed class InstallProcedureTests
 
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan));
 
-        Assert.Contains("/etc/kubernetes/pki/etcd/peer.crt was right, is not there: absent", error.Message, StringComparison.Ordinal);
+        Assert.Contains("/etc/kubernetes/pki/etcd/peer.crt needed no change, but is now absent: absent", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

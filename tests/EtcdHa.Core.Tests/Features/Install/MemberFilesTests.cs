@@ -70,13 +70,13 @@ public sealed class MemberFilesTests
     }
 
     [Theory]
-    [InlineData("etcd/server.key", "absent", "not there")]
-    [InlineData("etcd/server.crt", "absent", "not there")]
+    [InlineData("etcd/server.key", "absent", "missing")]
+    [InlineData("etcd/server.crt", "absent", "missing")]
     [InlineData("etcd/server.key", "chmod 644", "mode 0644, expected 0600")]
     [InlineData("etcd/peer.crt", "chown 1000:1000", "owner ubuntu:ubuntu, expected root:root")]
-    [InlineData("etcd/peer.crt", "empty", "no certificate in PEM form")]
-    [InlineData("etcd/ca.key", "key of etcd/peer", "belongs to another certificate than etcd/ca.crt")]
-    [InlineData("etcd/server.key", "key of etcd/peer", "belongs to another certificate than etcd/server.crt")]
+    [InlineData("etcd/peer.crt", "empty", "no certificate in PEM format")]
+    [InlineData("etcd/ca.key", "key of etcd/peer", "does not match etcd/ca.crt")]
+    [InlineData("etcd/server.key", "key of etcd/peer", "does not match etcd/server.crt")]
     [InlineData("etcd/server.key", "junk", "cannot be read as an unencrypted private key")]
     public async Task A_single_fault_is_one_plain_finding(string name, string fault, string finding)
     {
@@ -100,7 +100,7 @@ public sealed class MemberFilesTests
 
         EtcdFileCheck row = (await CheckAsync(host)).Single(r => r.Path == Pki + "etcd/server.key");
 
-        Assert.Equal(["not compared: etcd/server.crt is not there or no certificate"], row.Findings);
+        Assert.Equal(["not compared: etcd/server.crt is missing or is not a certificate"], row.Findings);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class MemberFilesTests
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host);
 
-        Assert.Equal(["belongs to another certificate than etcd/server.crt"], rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
+        Assert.Equal(["does not match etcd/server.crt"], rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
         Assert.Empty(rows.Single(r => r.Path == Pki + "etcd/server.crt").Findings);
     }
 
@@ -127,10 +127,10 @@ public sealed class MemberFilesTests
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, now: Make.Now.AddDays(1));
 
-        Assert.Equal(["signed by another CA that is also called 'CN=etcd-ca'"], Finding("etcd/peer.crt"));
+        Assert.Equal(["signed by another CA with the same name, 'CN=etcd-ca'"], Finding("etcd/peer.crt"));
         Assert.Contains("SAN missing: DNS infra0, IP 10.0.0.6", Finding("etcd/server.crt"));
-        Assert.Contains("SAN not asked for: DNS infra1, IP 10.0.0.7", Finding("etcd/server.crt"));
-        Assert.StartsWith("expired since 2026-11-23 06:", Assert.Single(Finding("apiserver-etcd-client.crt")), StringComparison.Ordinal);
+        Assert.Contains("unexpected SAN: DNS infra1, IP 10.0.0.7", Finding("etcd/server.crt"));
+        Assert.StartsWith("expired on 2026-11-23 06:", Assert.Single(Finding("apiserver-etcd-client.crt")), StringComparison.Ordinal);
 
         IReadOnlyList<string> Finding(string name) => rows.Single(r => r.Path == Pki + name).Findings;
     }
@@ -143,7 +143,7 @@ public sealed class MemberFilesTests
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, Expected() with { CaSha256 = new string('0', 64) });
 
-        Assert.Equal(["another CA than the staging folder's"], rows.Single(r => !r.Passed).Findings);
+        Assert.Equal(["differs from the CA in the staging folder"], rows.Single(r => !r.Passed).Findings);
         Assert.EndsWith("etcd/ca.crt", rows.Single(r => !r.Passed).Path, StringComparison.Ordinal);
     }
 
@@ -157,7 +157,7 @@ public sealed class MemberFilesTests
         Assert.All(await CheckAsync(host, nothing), r => Assert.Empty(r.Findings));
 
         host.Write(Pki + "etcd/server.key", KeyText("etcd/peer.key"), "600");
-        Assert.Equal(["belongs to another certificate than etcd/server.crt"], (await CheckAsync(host, nothing)).Single(r => !r.Passed).Findings);
+        Assert.Equal(["does not match etcd/server.crt"], (await CheckAsync(host, nothing)).Single(r => !r.Passed).Findings);
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class MemberFilesTests
 
         Assert.Equal(5, rows.Count(r => !r.Passed));
         Assert.Equal(
-            ["not compared with etcd/server.crt: the host has no openssl, and the staging folder not this key"],
+            ["not compared with etcd/server.crt: the host has no openssl, and this key is not in the staging folder"],
             rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
         Assert.All(await CheckAsync(host), r => Assert.Empty(r.Findings));
     }
@@ -242,7 +242,7 @@ public sealed class MemberFilesTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
 
         Assert.Equal("HostAuthorityDiffers", error.ErrorId);
-        Assert.StartsWith($"{TestHost.HostName}: {Pki}etcd/ca.crt is another", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{TestHost.HostName}: the CA in {Pki}etcd/ca.crt differs", error.Message, StringComparison.Ordinal);
         Assert.Equal(before, host.Snapshot());
         Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceAuthority: true)).Status);
         Assert.All(await CheckAsync(host), r => Assert.Empty(r.Findings));
@@ -258,7 +258,7 @@ public sealed class MemberFilesTests
             : StatScript.Read(new("host", answer), ["/x"], []));
 
         Assert.Equal("HostAnswerUnreadable", error.ErrorId);
-        Assert.Equal("host: the host's answer could not be read: " + answer.Replace("\n", "; ", StringComparison.Ordinal), error.Message);
+        Assert.Equal("host: the response from the host could not be parsed: " + answer.Replace("\n", "; ", StringComparison.Ordinal), error.Message);
     }
 
     private static void Break(TestHost host, string name, string fault)

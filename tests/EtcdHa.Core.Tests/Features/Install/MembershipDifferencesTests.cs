@@ -16,14 +16,14 @@ public sealed class MembershipDifferencesTests
         [
             "infra0 infra0: https://10.0.0.9:2380, expected https://10.0.0.6:2380",
             "infra1 infra1: member 7 was added and has not started, expected started (Repair-EtcdMember starts it)",
-            "infra2 infra2: not a member, expected a member at https://10.0.0.8:2380 (Repair-EtcdMember lets it join)",
+            "infra2 infra2: not a member, expected a member at https://10.0.0.8:2380 (Repair-EtcdMember adds it)",
             "infra0 web: member 5 at https://10.0.0.5:2380, expected not a member (Remove-EtcdMember -MemberId 5 removes it)",
         ],
         Find(Member("infra0", 9), Member("", 7), Member("web", 5)));
 
     [Fact]
     public void A_learner_is_told() => Assert.Equal(
-        ["infra2 infra2: member 8 is a learner, expected a voting member (Repair-EtcdMember lets it vote)"], Find(Member("infra0", 6), Member("infra1", 7), Member("infra2", 8) with { IsLearner = true }));
+        ["infra2 infra2: member 8 is a learner, expected a voting member (Repair-EtcdMember promotes it)"], Find(Member("infra0", 6), Member("infra1", 7), Member("infra2", 8) with { IsLearner = true }));
 
     [Fact]
     public void A_member_that_does_not_answer_and_one_of_another_cluster_are_told()

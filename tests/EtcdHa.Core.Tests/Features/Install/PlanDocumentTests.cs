@@ -54,7 +54,7 @@ public sealed class PlanDocumentTests
     [InlineData("\"member\": \"infra1\"", "\"member\": \"web\"", "no member 'web'")]
     [InlineData("\"change\": \"Updated\"", "\"change\": 2", "change")]
     [InlineData("\"stagingPath\": \"/tmp/staging\"", "\"stagingPath\": \"staging\"", "not absolute")]
-    [InlineData("{\n  \"apiVersion\"", "[\n  \"apiVersion\"", "is not a plan that can be run")]
+    [InlineData("{\n  \"apiVersion\"", "[\n  \"apiVersion\"", "is not a valid plan file")]
     public void A_document_that_is_not_a_plan_is_refused(string text, string other, string expected)
     {
         string json = PlanDocument.Write(Plan);

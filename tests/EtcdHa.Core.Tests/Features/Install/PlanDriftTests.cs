@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 
 public sealed class PlanDriftTests
 {
-    private const string Restart = "etcd on infra0 restarts; 4 of 5 stay, quorum 3";
+    private const string Restart = "etcd on infra0 restarts; 4 of 5 stay healthy, quorum 3";
 
     private static EtcdMember Member { get; } = Samples.Page().Members[0];
 
@@ -32,7 +32,7 @@ public sealed class PlanDriftTests
     public void A_plan_that_shows_what_is_fits_also_while_others_come_and_go()
     {
         PlanDrift.Refuse(Now, Now);
-        PlanDrift.Refuse(With(s => s with { QuorumEffect = "etcd on infra0 restarts; 3 of 5 stay, quorum 3" }), Now);
+        PlanDrift.Refuse(With(s => s with { QuorumEffect = "etcd on infra0 restarts; 3 of 5 stay healthy, quorum 3" }), Now);
         PlanDrift.Refuse(Now, Now with { Steps = [] });
     }
 
@@ -44,11 +44,11 @@ public sealed class PlanDriftTests
         [
             With(s => s with { Diff = "-a\n+c\n" }),
             With(s => s with { Diff = "" }),
-            With(s => s with { Reason = "mode 0644, wanted 0600" }),
+            With(s => s with { Reason = "mode 0644, desired 0600" }),
             With(s => s with { Change = EtcdChange.Created }),
             With(s => s with { Action = "Read file" }),
             With(s => s with { QuorumEffect = "" }),
-            With(s => s with { QuorumEffect = "etcd on infra0 goes on" }),
+            With(s => s with { QuorumEffect = "etcd on infra0 keeps running" }),
             With(s => s with { RestartsEtcd = false }),
             With(s => s with { After = new() }),
             With(s => s with { HostName = "ubuntu@10.0.0.9" }),
@@ -68,7 +68,7 @@ public sealed class PlanDriftTests
         });
 
         Assert.All(
-            ["image: evil.example/etcd:", "data: /data\n", "made in: /staging\n", "argument: quota-backend-bytes=1\n", "argument of infra0: log-level=debug\n", "Endpoint: unix:///evil.sock\n"],
+            ["image: evil.example/etcd:", "data: /data\n", "staging folder: /staging\n", "argument: quota-backend-bytes=1\n", "argument of infra0: log-level=debug\n", "Endpoint: unix:///evil.sock\n"],
             text => Assert.Contains(text, shown, StringComparison.Ordinal));
     }
 

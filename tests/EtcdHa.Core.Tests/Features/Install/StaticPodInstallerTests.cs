@@ -73,7 +73,7 @@ public sealed class StaticPodInstallerTests
         await InstallAsync(host);
 
         string warning = Assert.Single(_warnings);
-        Assert.StartsWith($"{TestHost.HostName}: the kubelet runs every file in the manifest folder, also /etc/kubernetes/manifests/", warning, StringComparison.Ordinal);
+        Assert.StartsWith($"{TestHost.HostName}: the kubelet runs every file in the manifest folder, including /etc/kubernetes/manifests/", warning, StringComparison.Ordinal);
         Assert.Contains("/etc/kubernetes/manifests/etcd.yaml.bak", warning, StringComparison.Ordinal);
         Assert.Contains("/etc/kubernetes/manifests/link", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("folder/", warning, StringComparison.Ordinal);
@@ -97,7 +97,7 @@ public sealed class StaticPodInstallerTests
 
         await InstallAsync(host);
 
-        Assert.Equal([$"{TestHost.HostName}: the kubelet is not running; etcd starts once it is (Install-EtcdKubeletService)."], _warnings);
+        Assert.Equal([$"{TestHost.HostName}: the kubelet is not running, so etcd cannot start yet. Run Install-EtcdKubeletService."], _warnings);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class StaticPodInstallerTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, expected));
 
         Assert.Equal("MemberFilesWrong", error.ErrorId);
-        Assert.Contains($"the manifest was not placed: not there: {host.HomeOfUser}/kubeadmcfg.yaml, /etc/kubernetes/pki, ", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"files are missing or invalid: missing: {host.HomeOfUser}/kubeadmcfg.yaml, /etc/kubernetes/pki, ", error.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(host["/etc/kubernetes"]));
     }
 
@@ -134,9 +134,9 @@ public sealed class StaticPodInstallerTests
     }
 
     [Theory]
-    [InlineData(null, true, "KubeadmMissing", "there is no kubeadm.")]
-    [InlineData("exit 0", false, "KubeadmConfigMissing", "~/kubeadmcfg.yaml is not there.")]
-    [InlineData("[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3", true, "KubeadmFailed", "kubeadm v1.28.1 could not write the manifest for Kubernetes v1.36.3: W: old; no kind \"ClusterConfiguration\" is registered")]
+    [InlineData(null, true, "KubeadmMissing", "kubeadm was not found.")]
+    [InlineData("exit 0", false, "KubeadmConfigMissing", "~/kubeadmcfg.yaml does not exist.")]
+    [InlineData("[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3", true, "KubeadmFailed", "kubeadm v1.28.1 could not generate the manifest for Kubernetes v1.36.3: W: old; no kind \"ClusterConfiguration\" is registered")]
     public async Task What_keeps_kubeadm_from_it_is_told_with_its_own_last_lines(string? kubeadm, bool hasConfig, string errorId, string message)
     {
         await using TestHost host = await TestHost.CreateAsync();

@@ -25,7 +25,7 @@ public sealed class HostPreflightTests : PreflightTest
 
         Assert.Equal(before, Paths(host));
         Assert.Equal(4, host.Traffic.Count);
-        Assert.DoesNotContain(rows, r => r.Finding.Contains("does not tell", StringComparison.Ordinal));
+        Assert.DoesNotContain(rows, r => r.Finding.Contains("did not report", StringComparison.Ordinal));
         Assert.Equal(
             Enum.GetValues<EtcdHostCheckKind>().Except(
                 [EtcdHostCheckKind.Reachability, EtcdHostCheckKind.KubeletVersion, EtcdHostCheckKind.CgroupDriver, EtcdHostCheckKind.SandboxImage]),
@@ -60,7 +60,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [InlineData("size=2m", "/var/lib/etcd has 2 MiB")]
-    [InlineData("size=8g,nr_inodes=20", "/var/lib/etcd has 8 GiB and 19 inodes free; 128 MiB and 50 inodes are the least")]
+    [InlineData("size=8g,nr_inodes=20", "/var/lib/etcd has 8 GiB and 19 inodes free; at least 128 MiB and 50 inodes are required")]
     public async Task Fault04_A_full_disk_is_found_by_bytes_and_by_inodes(string options, string finding)
     {
         await using TestHost host = await TestHost.CreateAsync();
@@ -89,7 +89,7 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.Port);
 
         EtcdHostCheck held = Assert.Single(rows, r => r.Severity == EtcdCheckSeverity.Error);
-        Assert.Contains($"the peer port {cluster.PeerPort} is held by ", held.Finding, StringComparison.Ordinal);
+        Assert.Contains($"the peer port {cluster.PeerPort} is in use by ", held.Finding, StringComparison.Ordinal);
         Assert.Contains($"(process {listener.Id}", held.Finding, StringComparison.Ordinal);
         Assert.Equal(listener.Id, held.Value);
         Assert.False(listener.HasExited);
@@ -106,7 +106,7 @@ public sealed class HostPreflightTests : PreflightTest
         listener.Start();
 
         Assert.Contains(await RunAsync(cluster, null, null, Host(cluster, 0, host)), r => r.Check == EtcdHostCheckKind.Port
-            && r.Finding == $"the peer port {cluster.PeerPort} is in use; the host does not tell by which process");
+            && r.Finding == $"the peer port {cluster.PeerPort} is in use by an unknown process");
     }
 
     [Fact]
@@ -133,8 +133,8 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdHostCheck[] rows = Of(
             await RunAsync(cluster, null, null, Host(cluster, 0, host, NoStaging with { CaSha256 = "ab" })), EtcdHostCheckKind.Certificates);
 
-        Assert.Contains(rows, r => (r.Severity, r.Finding) == (EtcdCheckSeverity.Error, "another CA than the staging folder's: etcd/ca.crt"));
-        Assert.Contains(rows, r => r.Severity == EtcdCheckSeverity.Warning && r.Finding.StartsWith("not there: ", StringComparison.Ordinal) && r.Finding.Contains("etcd/server.key", StringComparison.Ordinal));
+        Assert.Contains(rows, r => (r.Severity, r.Finding) == (EtcdCheckSeverity.Error, "differs from the CA in the staging folder: etcd/ca.crt"));
+        Assert.Contains(rows, r => r.Severity == EtcdCheckSeverity.Warning && r.Finding.StartsWith("missing: ", StringComparison.Ordinal) && r.Finding.Contains("etcd/server.key", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -151,7 +151,7 @@ public sealed class HostPreflightTests : PreflightTest
 
         IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, host));
 
-        Assert.Equal((EtcdCheckSeverity.Warning, "there, and not what the topology makes"), Of(rows, EtcdHostCheckKind.Manifest).Select(r => (r.Severity, r.Finding)).Single());
+        Assert.Equal((EtcdCheckSeverity.Warning, "exists but does not match the topology"), Of(rows, EtcdHostCheckKind.Manifest).Select(r => (r.Severity, r.Finding)).Single());
         Assert.Equal(
             [(EtcdCheckSeverity.Error, "/etc/kubernetes/manifests/etcd.yaml.bak"), (EtcdCheckSeverity.Warning, "/etc/kubernetes/manifests/other.yaml")],
             Of(rows, EtcdHostCheckKind.ManifestFolder).Select(r => (r.Severity, r.Target)));

@@ -13,12 +13,12 @@ public sealed class NetworkCheckTests
 
     [Theory]
     [InlineData("sockets|", "Passed: the client port 2379 is free")]
-    [InlineData(Etcd, "Passed: the client port 2379 is held by infra0's own etcd, process 101")]
-    [InlineData("sockets|\nss|LISTEN 0 1 *:2379 *:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711|session-3.scope|nc", "Error: the client port 2379 is held by nc (process 4711, session-3.scope)")]
-    [InlineData("sockets|\nss|LISTEN 0 1 [::]:2379 [::]:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", "Error: the client port 2379 is held by nc (process 4711)")]
-    [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:*", "Error: the client port 2379 is in use; the host does not tell by which process")]
+    [InlineData(Etcd, "Passed: the client port 2379 is in use by infra0's own etcd, process 101")]
+    [InlineData("sockets|\nss|LISTEN 0 1 *:2379 *:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711|session-3.scope|nc", "Error: the client port 2379 is in use by nc (process 4711, session-3.scope)")]
+    [InlineData("sockets|\nss|LISTEN 0 1 [::]:2379 [::]:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", "Error: the client port 2379 is in use by nc (process 4711)")]
+    [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:*", "Error: the client port 2379 is in use by an unknown process")]
     [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))", "Passed: the client port 2379 is free")]
-    [InlineData("sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1", "Error: the client port 2379 is in use; the host does not tell by which process")]
+    [InlineData("sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1", "Error: the client port 2379 is in use by an unknown process")]
     [InlineData("sockets|\ntcp|   3: 0600000A:094B 0700000A:C000 01 00000000:00000000 00:00000000 00000000     0        0 4242 1", "Passed: the client port 2379 is free")]
     [InlineData("sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", "Passed: the client port 2379 is free")]
     public void Fault17_Port(string lines, string expected) => Assert.Equal(expected, Line(Ports(lines).First()));
@@ -29,7 +29,7 @@ public sealed class NetworkCheckTests
         CheckResult[] results = [.. Ports("sockets|\nss|LISTEN 0 4096 127.0.0.1:2381 0.0.0.0:* users:((\"etcd\",pid=7,fd=9))\nprocess|7|etcd.service|etcd\netcd|7|data-dir|/var/lib/etcd/default")];
         const string Process = "etcd (process 7, etcd.service, name default, data in /var/lib/etcd/default)";
         Assert.Equal(
-            ["Passed: the client port 2379 is free", "Passed: the peer port 2380 is free", $"Error: the metrics port 2381 is held by another etcd: {Process}", $"Warning: another etcd listens on the host: {Process}"],
+            ["Passed: the client port 2379 is free", "Passed: the peer port 2380 is free", $"Error: the metrics port 2381 is in use by another etcd: {Process}", $"Warning: another etcd listens on the host: {Process}"],
             Lines(results));
         Assert.Equal(("2381", (object?)7), (results[2].Target, results[2].Value));
     }
@@ -42,7 +42,7 @@ public sealed class NetworkCheckTests
 
         string[] lines = Lines(new PortCheck().Evaluate(Subject(change: t => t with { Members = [member] }), answer));
 
-        Assert.Equal("Error: the metrics port 2381 is held by nc (process 4711)", lines[2]);
+        Assert.Equal("Error: the metrics port 2381 is in use by nc (process 4711)", lines[2]);
         Assert.Equal(4, lines.Length);
     }
 
@@ -52,12 +52,12 @@ public sealed class NetworkCheckTests
 
     [Fact]
     public void What_another_user_calls_the_members_etcd_is_not_the_members() => Assert.Equal(
-        "Error: the client port 2379 is held by another etcd: etcd (process 101, user 1001, cri-containerd-ab.scope, name infra0, data in /var/lib/etcd)",
+        "Error: the client port 2379 is in use by another etcd: etcd (process 101, user 1001, cri-containerd-ab.scope, name infra0, data in /var/lib/etcd)",
         Line(Ports(Etcd + "\netcd|101|user|1001").First()));
 
     [Fact]
     public void No_answer_is_not_taken_for_free_ports()
-        => Assert.Equal(["Warning: the host does not tell who listens on its ports"], Lines(Ports("")));
+        => Assert.Equal(["Warning: the host did not report its listening ports"], Lines(Ports("")));
 
     [Theory]
     [InlineData("LISTEN 0      4096   127.0.0.53%lo:53   0.0.0.0:*    users:((\"systemd-resolve\",pid=5,fd=14))", "127.0.0.53", 53, 5)]
@@ -77,17 +77,17 @@ public sealed class NetworkCheckTests
         => Assert.Equal(new(IPAddress.Parse("fd00:10::6"), 2380, null), ListeningSocket.ReadProc("   0: 100000FD000000000000000006000000:094C 00000000000000000000000000000000:0000 0A 0"));
 
     [Theory]
-    [InlineData("0|", true, "Passed: infra1:2380 takes a connection")]
-    [InlineData("124|", true, "Error: infra1:2380 does not answer within 3 s: packets are dropped on the way")]
-    [InlineData("143|", false, "Error: infra1:2380 does not answer within 3 s: packets are dropped on the way")]
-    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection timed out", true, "Error: infra1:2380 does not answer within 3 s: packets are dropped on the way")]
-    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection refused", true, "Error: infra1:2380 refuses the connection, though something listens there: a firewall rejects it")]
-    [InlineData("1|ConnectionRefusedError: [Errno 111] Connection refused", false, "Information: not tried: nothing listens at infra1:2380, and nothing was started there")]
+    [InlineData("0|", true, "Passed: infra1:2380 accepts connections")]
+    [InlineData("124|", true, "Error: infra1:2380 did not respond within 3 s: packets are being dropped")]
+    [InlineData("143|", false, "Error: infra1:2380 did not respond within 3 s: packets are being dropped")]
+    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection timed out", true, "Error: infra1:2380 did not respond within 3 s: packets are being dropped")]
+    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection refused", true, "Error: infra1:2380 refused the connection although a process is listening: a firewall rejects it")]
+    [InlineData("1|ConnectionRefusedError: [Errno 111] Connection refused", false, "Information: not tested: nothing listens on infra1:2380, and no temporary listener was started")]
     [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: No route to host", true, "Error: infra1:2380 cannot be reached: No route to host")]
     [InlineData("1|bash: line 1: infra1.example.com: Name or service not known", true, "Error: infra1:2380 cannot be reached: Name or service not known")]
-    [InlineData("124|", null, "Information: infra1:2380 did not answer, and that host could not be looked at")]
-    [InlineData("0|", null, "Passed: infra1:2380 takes a connection")]
-    [InlineData("no-tool|", true, "Information: not tried: the host has neither bash, python3 nor nc")]
+    [InlineData("124|", null, "Information: infra1:2380 did not respond, and its host could not be inspected")]
+    [InlineData("0|", null, "Passed: infra1:2380 accepts connections")]
+    [InlineData("no-tool|", true, "Information: not tested: the host has no bash, python3 or nc")]
     public void Fault16_Reachability(string answer, bool? isListening, string expected)
     {
         EtcdTopology topology = Samples.Page();
@@ -102,7 +102,7 @@ public sealed class NetworkCheckTests
         EtcdMember[] members = [.. Samples.Page().Members];
         CheckResult[] results = [.. ReachabilityCheck.Evaluate(Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
         Assert.Equal("Open TCP port 2380 on infra1 (10.0.0.7) for infra0 (10.0.0.6), in the firewalls of both hosts and between them.", results[0].Remedy);
-        Assert.Equal("Warning: the host does not tell whether it reaches infra2:2380", Line(results[1]));
+        Assert.Equal("Warning: the host did not report whether it can reach infra2:2380", Line(results[1]));
     }
 
     [Fact]
@@ -110,22 +110,22 @@ public sealed class NetworkCheckTests
     {
         CheckResult?[] results = [Image("a"), Image("b"), null, Image(null), Image("a")];
         Assert.Equal(
-            ["Passed: x", "Warning: x, but it is b; other hosts have a", null, "Passed: x", "Passed: x"],
+            ["Passed: x", "Warning: x, but its digest is b; other hosts have a", null, "Passed: x", "Passed: x"],
             ImageCheck.Compared(results).Select(r => r is null ? null : Line(r)));
 
         static CheckResult Image(string? id) => CheckResult.Pass(EtcdHostCheckKind.Image, "x", id);
     }
 
     [Theory]
-    [InlineData("image|sha256:0123456789012345678901234567890123456789012345678901234567890123 ", "Passed: registry.k8s.io/etcd:3.5.24-0 is there")]
-    [InlineData("image|", "Warning: registry.k8s.io/etcd:3.5.24-0 is not there yet: the kubelet has to pull it before etcd starts")]
-    [InlineData("image|\nregistry|0|", "Information: registry.k8s.io/etcd:3.5.24-0 is not there yet: the kubelet pulls it before etcd starts; registry.k8s.io:443 takes connections")]
-    [InlineData("image|\nregistry|124|", "Warning: registry.k8s.io/etcd:3.5.24-0 is not there yet, and the host has no way of its own to registry.k8s.io:443 (no answer within 3 s)")]
+    [InlineData("image|sha256:0123456789012345678901234567890123456789012345678901234567890123 ", "Passed: registry.k8s.io/etcd:3.5.24-0 is present")]
+    [InlineData("image|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull it before etcd starts")]
+    [InlineData("image|\nregistry|0|", "Information: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet will pull it before etcd starts; registry.k8s.io:443 is reachable")]
+    [InlineData("image|\nregistry|124|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet, and the host cannot connect directly to registry.k8s.io:443 (no response within 3 s)")]
     [InlineData(
         "image|\nregistry|1|bash: line 1: registry.k8s.io: Name or service not known",
-        "Warning: registry.k8s.io/etcd:3.5.24-0 is not there yet, and the host has no way of its own to registry.k8s.io:443 (Name or service not known)")]
-    [InlineData("image|\nregistry|no-tool|", "Warning: registry.k8s.io/etcd:3.5.24-0 is not there yet: the kubelet has to pull it before etcd starts")]
-    [InlineData("", "Warning: the host does not tell whether it has the image")]
+        "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet, and the host cannot connect directly to registry.k8s.io:443 (Name or service not known)")]
+    [InlineData("image|\nregistry|no-tool|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull it before etcd starts")]
+    [InlineData("", "Warning: the host did not report whether it has the image")]
     public void Fault25_Image(string answer, string expected)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
@@ -135,11 +135,11 @@ public sealed class NetworkCheckTests
     }
 
     [Theory]
-    [InlineData("sandbox-image|sha256:01 ", "Passed: r.invalid:5000/pause:3.9 is there", "")]
-    [InlineData("sandbox-image|\nsandbox-registry|0|", "Information: r.invalid:5000/pause:3.9 is not there yet: the kubelet pulls it before etcd starts; r.invalid:5000 takes connections", "")]
+    [InlineData("sandbox-image|sha256:01 ", "Passed: r.invalid:5000/pause:3.9 is present", "")]
+    [InlineData("sandbox-image|\nsandbox-registry|0|", "Information: r.invalid:5000/pause:3.9 has not been pulled yet: the kubelet will pull it before etcd starts; r.invalid:5000 is reachable", "")]
     [InlineData(
         "sandbox-image|\nsandbox-registry|124|",
-        "Warning: r.invalid:5000/pause:3.9 is not there yet, and the host has no way of its own to r.invalid:5000 (no answer within 3 s)",
+        "Warning: r.invalid:5000/pause:3.9 has not been pulled yet, and the host cannot connect directly to r.invalid:5000 (no response within 3 s)",
         "sandbox_image in /etc/containerd/config.toml")]
     public void B34_Sandbox_image(string answer, string expected, string remedy)
     {
@@ -167,7 +167,7 @@ public sealed class NetworkCheckTests
         HostAnswer noTool = Facts("kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock");
         Assert.Equal(("", "ImageToolMissing"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));
         HostAnswer ambiguous = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\nsocket|crio|/run/crio/crio.sock");
-        Assert.Equal("Information: not looked for, as it is not clear which container runtime is to have it", Line(ImageCheck.Evaluate(Subject(), ambiguous, Answer(""))));
+        Assert.Equal("Information: not checked, because the container runtime could not be determined", Line(ImageCheck.Evaluate(Subject(), ambiguous, Answer(""))));
     }
 
     private static IEnumerable<CheckResult> Ports(string lines) => new PortCheck().Evaluate(Subject(), Facts(lines));

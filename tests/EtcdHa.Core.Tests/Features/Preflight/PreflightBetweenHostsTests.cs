@@ -38,7 +38,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Reachability, member: 0);
 
         Assert.All(rows, r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
-        Assert.Contains("nothing was started there", rows[0].Finding, StringComparison.Ordinal);
+        Assert.Contains("no temporary listener was started", rows[0].Finding, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -71,7 +71,7 @@ public sealed class ClusterReporterTests
         ClusterReport report = await ReportAsync(cluster);
 
         Assert.Equal(["content differs"], Row(report, MemberSteps.ManifestPath).Findings);
-        Assert.Equal(["content differs; mode 0600, wanted 0644"], Row(report, DropIn).Findings);
+        Assert.Equal(["content differs; mode 0600, desired 0644"], Row(report, DropIn).Findings);
         Assert.False(Row(report, MemberSteps.KubeletUnit).Right);
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
@@ -101,7 +101,7 @@ public sealed class ClusterReporterTests
 
         ClusterReport report = await ReportAsync(cluster);
 
-        Assert.Contains("no kubelet", Assert.Single(Row(report, MemberSteps.KubeletUnit).Findings), StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("kubelet.service was not found", Assert.Single(Row(report, MemberSteps.KubeletUnit).Findings), StringComparison.OrdinalIgnoreCase);
         Assert.Equal("not-found", report.Members[0].Host.KubeletState);
         Assert.Null(report.Members[0].Host.ImageDigest);
         Assert.NotNull(report.Summary.PendingProblem);

@@ -47,11 +47,11 @@ public sealed class ClusterUpgradeTests
 
     [Theory]
     [InlineData("3.6.14", "3.5.33", true, null)]
-    [InlineData("3.6.14", "3.5.33", false, "With -Downgrade ")]
+    [InlineData("3.6.14", "3.5.33", false, "Use -Downgrade ")]
     [InlineData("3.7.1", "3.5.33", true, "Update-EtcdCluster -Downgrade: 3.6.")]
     [InlineData("3.6.14", "3.5.16", true, ", then 3.5.16.")] // from there no member could get 3.6 again
-    [InlineData("3.6.14", "3.4.23", true, "-Downgrade leads to 3.5.")]
-    [InlineData("3.5.33", "3.4.23", true, "from a snapshot only.")]
+    [InlineData("3.6.14", "3.4.23", true, "-Downgrade can reach 3.5.")]
+    [InlineData("3.5.33", "3.4.23", true, "restored from a snapshot.")]
     public void Fault64_etcd_goes_back_one_minor_by_its_own_API_and_from_3_6_on(string now, string wanted, bool mayDowngrade, string? remedy)
     {
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };

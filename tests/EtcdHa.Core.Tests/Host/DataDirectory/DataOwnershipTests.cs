@@ -19,7 +19,7 @@ public sealed class DataOwnershipTests
     // The founder of a cluster that grew since is still the same member.
     [Fact]
     public void The_ids_the_topology_founds_are_the_members_own() => Assert.Equal(
-        new(EtcdDataOwner.ThisMember, "/var/lib/etcd holds the data of member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69, last written 2026-11-23 05:19 UTC: infra0's own"),
+        new(EtcdDataOwner.ThisMember, "/var/lib/etcd holds the data of member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69, last written 2026-11-23 05:19 UTC: infra0's own data"),
         Judge(Cluster, 0, Found));
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class DataOwnershipTests
         DataOwnership judgement = Judge(Cluster, 0, Found with { Metadata = WalBytes.Ids with { MemberId = 0xf4b8d9506752fd3 } });
         Assert.Equal(EtcdDataOwner.ThisCluster, judgement.Owner);
         Assert.Contains("member f4b8d9506752fd3 of cluster", judgement.Text, StringComparison.Ordinal);
-        Assert.EndsWith("but not the ID infra0 was founded with, a19ddf3ef9f38b65: it was added later, or its peer URL was another one", judgement.Text, StringComparison.Ordinal);
+        Assert.EndsWith("but not infra0's bootstrap ID, a19ddf3ef9f38b65: the member was added later, or had a different peer URL", judgement.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class DataOwnershipTests
     {
         DataOwnership judgement = Judge(Cluster with { InitialClusterToken = "next-build" }, 0, Found);
         Assert.Equal(EtcdDataOwner.AnotherCluster, judgement.Owner);
-        Assert.Matches("of cluster 8d971f096edb4c69, .*; the topology founds cluster [0-9a-f]+$", judgement.Text);
+        Assert.Matches("of cluster 8d971f096edb4c69, .*; the topology's cluster ID is [0-9a-f]+$", judgement.Text);
     }
 
     [Fact]
@@ -50,18 +50,18 @@ public sealed class DataOwnershipTests
         EtcdTopology page = Samples.Page() with { Members = [Cluster.Members[0]] };
         WalMetadata ids = new(EtcdIds.MemberId(page, page.Members[0]), EtcdIds.ClusterId(page));
 
-        Assert.EndsWith("(the same members with etcd's default token founded that one)", Judge(page with { InitialClusterToken = WalBytes.Token }, 0, Found with { Metadata = ids }).Text, StringComparison.Ordinal);
+        Assert.EndsWith("etcd's default initial-cluster-token)", Judge(page with { InitialClusterToken = WalBytes.Token }, 0, Found with { Metadata = ids }).Text, StringComparison.Ordinal);
         DataOwnership own = Judge(page, 0, Found with { Metadata = ids });
         Assert.Equal(EtcdDataOwner.ThisMember, own.Owner);
-        Assert.EndsWith("an older cluster on the same addresses has the same IDs", own.Text, StringComparison.Ordinal);
+        Assert.EndsWith("an older cluster on the same addresses would have the same IDs", own.Text, StringComparison.Ordinal);
     }
 
     [Fact]
     public void What_cannot_be_told_is_said_to_be_so()
     {
-        Assert.Contains("token is still to be made", Unknown(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, Found), StringComparison.Ordinal);
-        Assert.EndsWith("no file of its write-ahead log can be read", Unknown(Cluster, Found with { Metadata = null }), StringComparison.Ordinal);
-        Assert.Contains("failed in its very first start", Unknown(Cluster, Found with { Metadata = null, WrittenAt = null }), StringComparison.Ordinal);
+        Assert.Contains("token has not been generated yet", Unknown(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, Found), StringComparison.Ordinal);
+        Assert.EndsWith("no write-ahead log file can be read", Unknown(Cluster, Found with { Metadata = null }), StringComparison.Ordinal);
+        Assert.Contains("failed during its first start", Unknown(Cluster, Found with { Metadata = null, WrittenAt = null }), StringComparison.Ordinal);
 
         static string Unknown(EtcdTopology topology, DataDirectoryState found)
         {

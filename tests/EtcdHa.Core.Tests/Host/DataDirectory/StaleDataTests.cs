@@ -27,7 +27,7 @@ public sealed class StaleDataTests
 
         Assert.Equal("DataDirectoryStale", error.ErrorId);
         Assert.Contains(Data + " holds the data of member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69", error.Message, StringComparison.Ordinal);
-        Assert.Contains("the topology founds cluster ", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the topology's cluster ID is ", error.Message, StringComparison.Ordinal);
         Assert.Contains("-StaleData MoveAside", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(before, host.Snapshot());
     }

@@ -112,7 +112,7 @@ public sealed class HostPlacementFaultTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Key, file));
 
         Assert.Equal("HostFileSystemsDiffer", error.ErrorId);
-        Assert.StartsWith($"{TestHost.HostName}: /etc/kubernetes/pki/etcd is another file system", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{TestHost.HostName}: /etc/kubernetes/pki/etcd is on a different file system", error.Message, StringComparison.Ordinal);
         Assert.Equal("old key", host.Read(Key.Path));
         Assert.Empty(host.StagingDirectories);
     }

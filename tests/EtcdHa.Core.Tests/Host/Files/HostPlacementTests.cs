@@ -73,8 +73,8 @@ public sealed class HostPlacementTests
 
     [Theory]
     [InlineData("other\n", "600", "0:0", "content differs")]
-    [InlineData("key\n", "644", "0:0", "mode 0644, wanted 0600")]
-    [InlineData("key\n", "600", "1000:1000", "owner ubuntu:ubuntu, wanted root:root")]
+    [InlineData("key\n", "644", "0:0", "mode 0644, desired 0600")]
+    [InlineData("key\n", "600", "1000:1000", "owner ubuntu:ubuntu, desired root:root")]
     [InlineData("", "600", "0:0", "content differs")]
     public async Task A_file_that_differs_is_replaced_by_another_one(string content, string mode, string owner, string reason)
     {
@@ -192,7 +192,7 @@ public sealed class HostPlacementTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(directoryInTheWay ? [Key] : [Pki]));
 
         Assert.Equal("HostPathBlocked", error.ErrorId);
-        Assert.Equal($"{TestHost.HostName}: {(directoryInTheWay ? Key.Path + " is not a file." : Pki.Path + " is not a directory.")}", error.Message);
+        Assert.Equal($"{TestHost.HostName}: {(directoryInTheWay ? Key.Path + " exists but is not a file." : Pki.Path + " exists but is not a directory.")} Nothing was changed.", error.Message);
         Assert.Equal(before, host.Snapshot());
     }
 
@@ -227,7 +227,7 @@ public sealed class HostPlacementTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => host.ApplyAsync(new FileStep("~/x", "x"u8.ToArray(), HostStep.SshUserOwner, Readable, "~")));
 
-        Assert.Equal($"{TestHost.HostName} failed to look at the host (exit code 73): the user ubuntu has no home directory", error.Message);
+        Assert.Equal($"{TestHost.HostName} failed to inspect the host (exit code 73): the user ubuntu has no home directory", error.Message);
         Assert.False(File.Exists("/x"));
     }
 

@@ -40,7 +40,7 @@ public sealed class ImagePullerTests : IDisposable
         Assert.Equal((EtcdChange.Unchanged, tool, Image, Id), (second.Status, second.Tool, second.Image, second.Digest));
         string[] calls = [.. Calls(host).Where(c => c.StartsWith(tool, StringComparison.Ordinal) && !c.StartsWith(tool + " info", StringComparison.Ordinal))];
         Assert.Equal(new[] { look, pull, look, look }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
-        Assert.DoesNotContain(_warnings, w => w.Contains("apart", StringComparison.Ordinal));
+        Assert.DoesNotContain(_warnings, w => w.Contains("image store", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class ImagePullerTests : IDisposable
         }
 
         Assert.Equal(chosen, (await PullAsync(host)).Tool);
-        Assert.Equal(warns, _warnings.Any(w => w.Contains("podman keeps its images apart from Containerd", StringComparison.Ordinal)));
+        Assert.Equal(warns, _warnings.Any(w => w.Contains("podman does not share its image store with Containerd", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class ImagePullerTests : IDisposable
         host.Install("crictl", "case $* in *pull*pause*) echo 'no such host' >&2; exit 1 ;; *images*etcd*) echo there ;; esac");
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
         Assert.Equal("SandboxImagePullFailed", error.ErrorId);
-        Assert.Contains("registry.invalid/pause:3.9, the sandbox image that every pod begins with: no such host", error.Message, StringComparison.Ordinal);
+        Assert.Contains("registry.invalid/pause:3.9, which every pod needs: no such host", error.Message, StringComparison.Ordinal);
         Assert.Contains("sandbox_image in /etc/containerd/config.toml", error.RecommendedAction, StringComparison.Ordinal);
     }
 

@@ -112,7 +112,7 @@ public sealed class KubeletInstallerTests
 
         Assert.Equal("KubeletNotRunning", error.ErrorId);
         Assert.Equal(
-            $"{TestHost.HostName}: the kubelet did not come up within 1 s. Its journal ends: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
+            $"{TestHost.HostName}: the kubelet did not start within 1 s. Last journal entries: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
             error.Message);
         Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
     }
@@ -223,7 +223,7 @@ public sealed class KubeletInstallerTests
 
         await InstallAsync(host, log: new OperationLog(_ => { }, warnings.Add));
 
-        Assert.Contains($"{TestHost.HostName}: kubelet.service could not be enabled, so it does not start when the host does.", warnings);
+        Assert.Contains($"{TestHost.HostName}: kubelet.service could not be enabled, so it will not start at boot.", warnings);
     }
 
     [Fact]
@@ -342,7 +342,7 @@ public sealed class KubeletInstallerTests
 
         string kept = Assert.Single(Directory.GetFiles(host["/etc/systemd/system/kubelet.service.d"]), f => !f.EndsWith(".conf", StringComparison.Ordinal));
         Assert.Equal((DropIn, "0:0 640 regular file"), (File.ReadAllText(kept), host.Stat(kept)));
-        Assert.EndsWith("; what is there stays as " + kept[host.Root.Length..], service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason, StringComparison.Ordinal);
+        Assert.EndsWith("; the old file is kept as " + kept[host.Root.Length..], service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason, StringComparison.Ordinal);
         Assert.Equal(["kubelet-etcd.yaml"], Directory.GetFiles(host["/etc/kubernetes"]).Select(Path.GetFileName));
         Assert.Contains(warnings, w => w.Contains("20-etcd-service-manager.conf sets --pod-infra-container-image, ", StringComparison.Ordinal));
         Assert.Contains(warnings, w => w.Contains("/kubelet.conf sets failSwapOn, ", StringComparison.Ordinal));

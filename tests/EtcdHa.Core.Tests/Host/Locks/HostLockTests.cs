@@ -108,9 +108,9 @@ public sealed class HostLockTests
 
         Assert.Equal("HostLocked", error.ErrorId);
         Assert.Matches(
-            $@"^{TestHost.HostName}: another run works on the host: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since 20..-..-.. ..:..:..Z\); last sign of life 20..-..-.. ..:..:..Z\.",
+            $@"^{TestHost.HostName}: the host is locked by another run: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since 20..-..-.. ..:..:..Z\); last heartbeat 20..-..-.. ..:..:..Z\.",
             error.Message);
-        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z, and the next run goes on", error.RecommendedAction);
+        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z, and the next run resumes", error.RecommendedAction);
         Assert.Equal((First, EtcdRunState.Running), (error.Holder!.RunId, error.Holder.State));
         Assert.Equal(40, (error.Holder.ExpiresAt - error.Holder.LastHeartbeat)!.Value.TotalSeconds);
         Assert.False(File.Exists(host["/etc/b"]));
@@ -159,7 +159,7 @@ public sealed class HostLockTests
         await EventuallyAsync(() => PlaceAsync(second, "/etc/b", "2"));
 
         string warning = Assert.Single(_warnings);
-        Assert.Matches(@": an earlier run was interrupted, in the step 'restart the kubelet' that began at 2025-.*: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since .*\)\. What it left", warning);
+        Assert.Matches(@": an earlier run was interrupted, in the step 'restart the kubelet' that started at 2025-.*: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since .*\)\. This run cleans up", warning);
         Assert.Empty(host.StagingDirectories);
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/c", "3"));
         Assert.Equal(("HostLockLost", Second), (error.ErrorId, error.Holder!.RunId));
@@ -200,7 +200,7 @@ public sealed class HostLockTests
 
         Assert.Equal("HostLocked", error.ErrorId);
         Assert.True(error.Holder!.IsStepRunning);
-        Assert.Contains("expires once the step that still runs on the host has ended", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("expires once the step that is still running on the host has finished", error.RecommendedAction, StringComparison.Ordinal);
         host.Write("/etc/wake", "");
         await step;
         await EventuallyAsync(() => PlaceAsync(second, "/etc/b", "2"));
@@ -317,7 +317,7 @@ public sealed class HostLockTests
 
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/b", "2"));
         Assert.Equal("HostLockLost", error.ErrorId);
-        Assert.Contains("the host was restarted, or the lock was broken", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the host was rebooted, or the lock was broken", error.Message, StringComparison.Ordinal);
 
         await using HostSession second = await host.OpenAsync(Second, log: Log);
         await PlaceAsync(second, "/etc/b", "2");
@@ -442,7 +442,7 @@ public sealed class HostLockTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PlaceAsync(host.Session, "/etc/a", "1"));
 
-        Assert.Equal(("RemoteToolMissing", $"{TestHost.HostName} lacks flock (package util-linux)."), (error.ErrorId, error.Message));
+        Assert.Equal(("RemoteToolMissing", $"flock (package util-linux) is not installed on {TestHost.HostName}."), (error.ErrorId, error.Message));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class VersionGateTests
     [InlineData("v1.31.0", "3.5.10-0", "/livez and /readyz", "Kubernetes v1.30.14 with image tag 3.5.10-0")]
     [InlineData("v1.25.0", "3.4.3-0", "--experimental-watch-progress-notify-interval", "Kubernetes v1.24.17 with image tag 3.4.3-0")]
     [InlineData("v1.16.0", "3.2.24", "--listen-metrics-urls", "Kubernetes v1.15.12 with image tag 3.2.24")]
-    [InlineData("v1.15.12", "3.6.8-0", "a shell in the container", "Kubernetes v1.16.15 with image tag 3.6.8-0")]
+    [InlineData("v1.15.12", "3.6.8-0", "a shell in the image", "Kubernetes v1.16.15 with image tag 3.6.8-0")]
     public void A_pair_that_will_not_start_is_refused_with_the_reason_and_the_nearest_pair(string version, string tag, string reason, string nearest)
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag });
@@ -61,7 +61,7 @@ public sealed class VersionGateTests
 
         Assert.Equal("ExtraArgUnknownToEtcd", refusal.ErrorId);
         Assert.Contains($"etcd {etcd} ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"--{flag}, which etcd has since ", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"--{flag}, which etcd added in ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(nearest, refusal.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(flag, refusal.Subject);
     }
@@ -113,9 +113,9 @@ public sealed class VersionGateTests
     [Theory]
     [InlineData("v1.22.0", null, "can lose committed writes")]
     [InlineData("v1.24.0", "3.5.2-0", "can lose committed writes")]
-    [InlineData("v1.24.0", null, "use 3.5.6 or newer")]
-    [InlineData("v1.21.0", null, "use 3.4.22 or newer")]
-    [InlineData("v1.13.0", null, "use 3.4.22 or newer")]
+    [InlineData("v1.24.0", null, "Use 3.5.6 or newer")]
+    [InlineData("v1.21.0", null, "Use 3.4.22 or newer")]
+    [InlineData("v1.13.0", null, "Use 3.4.22 or newer")]
     [InlineData("v1.33.13", "3.5.25-0", "3.5.32 or newer first")]
     public void An_etcd_with_a_known_advisory_is_a_warning(string version, string? tag, string advisory) =>
         Assert.Contains(Warnings(Samples.Page(version) with { ImageTag = tag }), w => w.Contains(advisory, StringComparison.Ordinal));

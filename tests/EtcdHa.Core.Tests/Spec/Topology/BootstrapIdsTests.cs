@@ -28,7 +28,7 @@ public sealed class BootstrapIdsTests
         IReadOnlyList<string> texts = Explain(Cluster, Founded, "b820765565247b8f", Founded);
 
         Assert.Equal(("", ""), (texts[0], texts[2]));
-        Assert.StartsWith($"infra1 runs in cluster b820765565247b8f, the others in the topology's cluster {Founded}; etcd logs \"cluster ID mismatch\". Its /var/lib/etcd is left over", texts[1], StringComparison.Ordinal);
+        Assert.StartsWith($"infra1 runs in cluster b820765565247b8f, but the other members run in the topology's cluster {Founded}. etcd logs \"cluster ID mismatch\". The member's /var/lib/etcd is left over", texts[1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -47,8 +47,8 @@ public sealed class BootstrapIdsTests
     {
         IReadOnlyList<string> texts = Explain(Cluster, "a", "a", "b");
 
-        Assert.All(texts, text => Assert.Contains("find out which cluster holds the data that counts", text, StringComparison.Ordinal));
-        Assert.Contains("infra2 runs in cluster b, but infra0 in a, infra1 in a, and the topology founds cluster " + Founded, texts[2], StringComparison.Ordinal);
+        Assert.All(texts, text => Assert.Contains("Find out which cluster has the data", text, StringComparison.Ordinal));
+        Assert.Contains("infra2 runs in cluster b, but infra0 runs in a, infra1 runs in a, and the topology expects cluster " + Founded, texts[2], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,8 +56,8 @@ public sealed class BootstrapIdsTests
     {
         IReadOnlyList<string> texts = Explain(Cluster, "a", null, "a");
 
-        Assert.StartsWith($"infra0 runs in cluster a, but the topology founds cluster {Founded}", texts[0], StringComparison.Ordinal);
-        Assert.Contains("right when members were removed or moved since", texts[0], StringComparison.Ordinal);
+        Assert.StartsWith($"infra0 runs in cluster a, but the topology expects cluster {Founded}", texts[0], StringComparison.Ordinal);
+        Assert.Contains("normal if members were removed or moved", texts[0], StringComparison.Ordinal);
         Assert.Equal("", texts[1]);
     }
 

@@ -69,7 +69,7 @@ public sealed class TopologyFileTests
 
         const string Expected = """
             # yaml-language-server: $schema=etcd-topology.schema.json
-            # An etcd cluster as EtcdHa builds it; what is not written here is the default.
+            # An etcd cluster topology for EtcdHa. Omitted fields use their default values.
             apiVersion: etcdha/v1
             kind: EtcdTopology
             kubernetesVersion: v1.36.3
@@ -107,13 +107,13 @@ public sealed class TopologyFileTests
     [InlineData("apiVersion: etcdha/v1\nkind: EtcdTopology\n" + Members, "TopologyFileFieldMissing", 1, 1, "'kubernetesVersion'")]
     [InlineData("apiVersion: etcdha/v2\nkind: EtcdTopology\n", "TopologyFileKind", 1, 1, "etcdha/v1")]
     [InlineData("kind: EtcdTopology\n", "TopologyFileKind", 1, 1, "etcdha/v1")]
-    [InlineData(Head + "clientPort: \"2379\"\n" + Members, "TopologyFileTypeWrong", 4, 13, "must be a whole number, not the text '2379'")]
+    [InlineData(Head + "clientPort: \"2379\"\n" + Members, "TopologyFileTypeWrong", 4, 13, "must be an integer, not the string '2379'")]
     [InlineData(Head + "clientPort: 99999999999\n" + Members, "TopologyFileTypeWrong", 4, 13, "99999999999")]
-    [InlineData(Head + "imageTag: 3.6\n" + Members, "TopologyFileTypeWrong", 4, 11, "must be a text, not 3.6")]
-    [InlineData(Head + "imageTag:\n" + Members, "TopologyFileTypeWrong", 4, 10, "nothing")]
-    [InlineData(Head + "extraArgs:\n- name: a\n  value: []\n" + Members, "TopologyFileTypeWrong", 6, 10, "must be a text, not a list")]
+    [InlineData(Head + "imageTag: 3.6\n" + Members, "TopologyFileTypeWrong", 4, 11, "must be a string, not 3.6")]
+    [InlineData(Head + "imageTag:\n" + Members, "TopologyFileTypeWrong", 4, 10, "an empty value")]
+    [InlineData(Head + "extraArgs:\n- name: a\n  value: []\n" + Members, "TopologyFileTypeWrong", 6, 10, "must be a string, not a list")]
     [InlineData(Head + "extraArgs: 5\n" + Members, "TopologyFileTypeWrong", 4, 12, "must be a list, not 5")]
-    [InlineData(Head + "serverCertSANs: a\n" + Members, "TopologyFileTypeWrong", 4, 17, "must be a list of texts")]
+    [InlineData(Head + "serverCertSANs: a\n" + Members, "TopologyFileTypeWrong", 4, 17, "must be a list of strings")]
     [InlineData(Head + "members: infra0\n", "TopologyFileTypeWrong", 4, 10, "must be a list")]
     [InlineData(Head + "members:\n- infra0\n", "TopologyFileTypeWrong", 5, 3, "must be a mapping of fields")]
     [InlineData("- a\n", "TopologyFileTypeWrong", 1, 1, "must be a mapping of fields")]
@@ -122,7 +122,7 @@ public sealed class TopologyFileTests
     [InlineData(Head + "encryptionAlgorithm: ED25519\n" + Members, "TopologyFileValueInvalid", 4, 22, "'ED25519'")]
     [InlineData(Head + "ssh:\n  hostKeyPolicy: accept-new\n" + Members, "TopologyFileValueInvalid", 5, 18, "'accept-new'")]
     [InlineData(Head + Members + "  ssh: \"a b\"\n", "TopologyFileValueInvalid", 7, 8, "'a b'")]
-    [InlineData(Head + "dataDir: [\n", "TopologyFileSyntax", 5, 1, "not YAML")]
+    [InlineData(Head + "dataDir: [\n", "TopologyFileSyntax", 5, 1, "not valid YAML")]
     [InlineData(Head + "ssh:\n\tuser: ubuntu\n", "TopologyFileSyntax", 5, 1, "tab as indentation")]
     [InlineData(Head + "dataDir: &x /data\n" + Members, "TopologyFileSyntax", 4, 10, "anchor")]
     [InlineData(Head + "dataDir: !!str /data\n" + Members, "TopologyFileSyntax", 4, 10, "tag")]

@@ -48,7 +48,7 @@ public sealed class TopologyRulesTests
     {
         EtcdTopologyException error = RefusedMember(new(name, "10.0.0.6"), "MemberNameInvalid");
 
-        Assert.Contains($"for example {suggestion};", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains($"for example {suggestion}:", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(name, error.Subject);
     }
 
@@ -168,7 +168,7 @@ public sealed class TopologyRulesTests
     [Fact]
     public void A_minor_newer_than_any_known_is_like_the_newest_where_its_image_is_named()
     {
-        Assert.Contains(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }), w => w.Contains("taken to be those of 1.37", StringComparison.Ordinal));
+        Assert.Contains(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }), w => w.Contains("assumed to match Kubernetes 1.37", StringComparison.Ordinal));
         EtcdTopology known = Samples.Page("v1.37.1") with { ImageTag = "3.7.0-0" };
         Assert.Equal(EtcdManifest.Write(known, known.Members[0]), EtcdManifest.Write(known with { KubernetesVersion = "v1.99.0" }, known.Members[0]));
     }
@@ -448,7 +448,7 @@ public sealed class TopologyRulesTests
         Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("ETCD_LOG_LEVEL", "debug")] })(t) with { ExtraArgs = [new("log-level", "info")] }, "ExtraEnvShadowed");
         Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("A", "1")] })(t) with { KubeadmApiVersion = "v1beta3" }, "KubeadmApiVersionCannotSay");
         Assert.Equal(
-            ["infra0: heartbeat-interval=fast: etcd wants a whole number there, in bytes or milliseconds, of at least 1.", "heartbeat-interval is not the same on all members: that disturbs elections."],
+            ["infra0: heartbeat-interval=fast: etcd requires an integer of at least 1. Specify bytes or milliseconds without a unit.", "heartbeat-interval is not the same on all members. Different values can disrupt leader elections."],
             Accepted(With(new("infra0", "10.0.0.6") { ExtraArgs = [new("heartbeat-interval", "fast")] })));
     }
 
@@ -465,8 +465,8 @@ public sealed class TopologyRulesTests
 
         string warning = Assert.Single(Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains("more than once", StringComparison.Ordinal));
 
-        Assert.StartsWith($"heartbeat-interval is given more than once: etcd takes '{taken}'", warning, StringComparison.Ordinal);
-        Assert.EndsWith($"'{other}' has no effect.", warning, StringComparison.Ordinal);
+        Assert.StartsWith($"heartbeat-interval is set more than once. etcd uses '{taken}'", warning, StringComparison.Ordinal);
+        Assert.EndsWith($"Ignored: '{other}'.", warning, StringComparison.Ordinal);
         Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Page()), Samples.Page().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
     }
 
@@ -475,7 +475,7 @@ public sealed class TopologyRulesTests
     [InlineData(true, "election-timeout", "60000")]
     [InlineData(false, "heartbeat-interval", "200")]
     public void Timers_that_end_etcd_together_are_warned_of(bool isWarned, string name, string value)
-        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains("five times", StringComparison.Ordinal)));
+        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains("at least 5 times", StringComparison.Ordinal)));
 
     private static EtcdTopologyException Refused(Func<EtcdTopology, EtcdTopology> change, string errorId)
     {

@@ -23,7 +23,7 @@ public sealed class ExternalAuthorityTests : CommandTest
         Run("$topology = " + Topology + "; $null = $topology | New-EtcdCertificateRequest");
         Folder.Write("etcd-staging/infra1/pki/etcd/peer.csr", "x");
         ErrorRecord error = Refusal("$null = $topology | New-EtcdCertificateRequest", "CertificateRequestsWrong", "NewEtcdCertificateRequest");
-        Assert.Contains("etcd/peer.csr: no certificate request in PEM form", error.ErrorDetails.Message, StringComparison.Ordinal);
+        Assert.Contains("etcd/peer.csr: no certificate request in PEM format", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal(EtcdChange.Updated, Assert.Single(All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -Force"), r => r.Status != EtcdChange.Unchanged).Status);
     }
 

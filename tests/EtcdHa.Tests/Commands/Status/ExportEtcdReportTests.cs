@@ -126,7 +126,7 @@ public sealed class ExportEtcdReportTests : CommandTest
     {
         ErrorRecord error = Refusal(
             "$topology, (New-EtcdMember other 192.0.2.9 | New-EtcdTopology -WarningAction Ignore) | Export-EtcdReport -Path ./report.html", "ReportOfSeveralClusters", "ExportEtcdReport");
-        Assert.Contains("of one cluster", error.ErrorDetails.Message, StringComparison.Ordinal);
+        Assert.Contains("only one cluster", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFiles(Folder.Path));
     }
 

@@ -63,7 +63,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             EtcdBackupSchedule failing = Schedule("Get");
             Assert.Equal(EtcdBackupScheduleState.Failing, failing.State);
-            Assert.Equal($"{leader.Name}: the container of etcd has no /usr/local/bin/etcdctl", failing.Reason);
+            Assert.Equal($"{leader.Name}: the etcd container has no /usr/local/bin/etcdctl", failing.Reason);
             EtcdClusterStatus status = Run<EtcdClusterStatus>("$topology | Get-EtcdClusterStatus -StagingPath $staging -ThroughSsh").Single();
             Assert.Equal((EtcdClusterState.Degraded, $"its backups by schedule are Failing: {failing.Reason}"), (status.State, status.Reason));
 

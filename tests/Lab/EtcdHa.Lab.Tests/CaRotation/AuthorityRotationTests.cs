@@ -50,7 +50,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
 
         Assert.Equal(3, result.As<EtcdAuthorityUpdate>().Count());
-        Assert.Contains(result.Warnings, w => w.Contains("has ended", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings, w => w.Contains("has expired", StringComparison.Ordinal));
         Assert.Equal("kept\nyes", Etcdctl.Run(hosts[0], topology, endpoint, "get kept"));
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
@@ -75,7 +75,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", Patience);
 
         Assert.Equal(9, result.RequireNoErrors().As<EtcdAuthorityUpdate>().Count());
-        Assert.Contains(result.Warnings, w => w.Contains("go on working without it", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings, w => w.Contains("has no CA", StringComparison.Ordinal));
         Assert.True(watch.Seen().FailedWrites == 0, watch.Seen().ToString());
         Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
     }
@@ -111,7 +111,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
 
         ScriptResult keyless = RequireRefused("CertificateAuthorityKeyMissing");
-        Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has the old CA's key", StringComparison.Ordinal));
+        Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has a copy at", StringComparison.Ordinal));
         File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
         RequireRefused("ApiServerNotRestarted");
         all[3].Root(Restart);

@@ -25,7 +25,7 @@ public sealed class ExpiredCertificateTests(LabCluster cluster) : LabTest(cluste
             Assert.StartsWith("server certificate expired on ", dead.Error, StringComparison.Ordinal);
 
             Outcome refused = Outcome.Of(Run("$topology | New-EtcdCertificateSet -StagingPath $staging"));
-            Assert.Contains("etcd/server.crt: expired since ", refused.Error.ToString(), StringComparison.Ordinal);
+            Assert.Contains("etcd/server.crt: expired on ", refused.Error.ToString(), StringComparison.Ordinal);
             Assert.Contains(Host.Name, refused.Error.ToString(), StringComparison.Ordinal);
             Assert.Contains("-Force", refused.Error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
 

@@ -135,7 +135,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         // Reached by SSH only: it is asked that way. By nothing at all: it may be what holds the quorum, or not.
         using (Firewall.Drop($"ip daddr {Hosts[1].Address} tcp dport 2379"))
         {
-            Assert.Equal("3 of 3 serve, quorum 2: 1 more may fail", Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single().Summary);
+            Assert.Equal("3 of 3 healthy, quorum 2: 1 more can fail", Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single().Summary);
         }
 
         using (Faults.WithoutSsh(Hosts[2]))
@@ -154,7 +154,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
         {
             ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 3", "QuorumNotKept");
-            Assert.Contains("2 etcds run on the host", refused.ToString(), StringComparison.Ordinal);
+            Assert.Contains("2 etcd processes run on the host", refused.ToString(), StringComparison.Ordinal);
             Assert.Contains("second (process ", refused.ToString(), StringComparison.Ordinal);
             RequireUndisturbed(watch);
         }

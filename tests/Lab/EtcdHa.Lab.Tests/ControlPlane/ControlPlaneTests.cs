@@ -65,7 +65,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
             $other | Test-EtcdClusterHealth -CaPath $pki/ca.crt -CertificatePath $pki/healthcheck-client.crt -KeyPath $pki/healthcheck-client.key
             """).RequireNoErrors();
 
-        string[] warnings = [.. result.Warnings.Where(w => w.Contains($" runs in cluster {Cluster.Built.Health[0].ClusterId}, but the topology founds cluster ", StringComparison.Ordinal))];
+        string[] warnings = [.. result.Warnings.Where(w => w.Contains($" runs in cluster {Cluster.Built.Health[0].ClusterId}, but the topology expects cluster ", StringComparison.Ordinal))];
         Assert.Equal(Hosts.Count, warnings.Length);
         Assert.All(Hosts, host => Assert.Single(warnings, w => w.StartsWith(host.Name, StringComparison.Ordinal)));
         Assert.All(result.As<EtcdEndpointHealth>(), row => Assert.True(row is { Healthy: true, Warning.Length: > 0 }));

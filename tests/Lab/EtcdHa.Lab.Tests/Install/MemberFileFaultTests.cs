@@ -28,9 +28,9 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         RequireNamedRefusedAndMended(
             ("etcd/server.key", "mode 0644, expected 0600"),
             ("etcd/peer.key", "owner ubuntu:root, expected root:root"),
-            ("etcd/healthcheck-client.key", "belongs to another certificate"),
-            ("apiserver-etcd-client.crt", "not there"),
-            ("apiserver-etcd-client.key", "not there"),
+            ("etcd/healthcheck-client.key", "does not match"),
+            ("apiserver-etcd-client.crt", "missing"),
+            ("apiserver-etcd-client.key", "missing"),
             ("etcd", "mode 0777, expected 0755"));
     }
 
@@ -39,7 +39,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     {
         using IDisposable fault = Plant("");
         Host.Write($"{Pki}/etcd/server.key", File.ReadAllText(Staged(Hosts[2], "etcd/server.key")));
-        RequireNamedRefusedAndMended(("etcd/server.key", "belongs to another certificate"));
+        RequireNamedRefusedAndMended(("etcd/server.key", "does not match"));
     }
 
     [LabFact]

@@ -57,7 +57,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] };
         _session.Set("changed", changed);
         Assert.Contains(
-            "ManifestFlag --quota-backend-bytes: not there, expected 4294967296",
+            "ManifestFlag --quota-backend-bytes: absent, expected 4294967296",
             _session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().As<EtcdDifference>().Select(d => d.ToString()["infra0: ".Length..]));
 
         EtcdPlan plan = One<EtcdPlan>("$plan = $changed | Get-EtcdPlan -StagingPath $staging; $plan");
@@ -96,7 +96,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         ScriptResult result = _session.Run("$plan | Invoke-EtcdPlan");
 
         Assert.StartsWith("EtcdPlanDrifted,", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("infra1 (ubuntu@10.0.0.7): /etc/kubernetes/manifests/etcd.yaml was not there, is root:root", result.Errors[0].ToString(), StringComparison.Ordinal);
+        Assert.Contains("infra1 (ubuntu@10.0.0.7): /etc/kubernetes/manifests/etcd.yaml was absent, but is now root:root", result.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.Equal(before, Fingerprints(hosts));
         Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
     }

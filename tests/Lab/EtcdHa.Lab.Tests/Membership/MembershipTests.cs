@@ -229,7 +229,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeoutSec 15 -CatchUpTimeoutSec 15", Patience);
 
         Assert.NotEmpty(failed.Errors);
-        Assert.Contains(failed.Warnings, w => w.Contains("never started, and was taken out again", StringComparison.Ordinal));
+        Assert.Contains(failed.Warnings, w => w.Contains("never started and was removed", StringComparison.Ordinal));
         Assert.Equal(3, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list").Split('\n').Length);
         hosts[3].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml");
 
@@ -344,7 +344,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {watch.Seen()}");
         Assert.Equal((4, 4), (joined.Voters, joined.Serving));
-        Assert.Contains(added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Getting the data: ", StringComparison.Ordinal));
+        Assert.Contains(added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Receiving data: ", StringComparison.Ordinal));
         Assert.Equal("200", hosts[3].Ctl("ctl get big/ --prefix --keys-only --consistency=s | grep -c big"));
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
     }

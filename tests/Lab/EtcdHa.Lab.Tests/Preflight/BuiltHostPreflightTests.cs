@@ -20,7 +20,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
         Assert.Equal(12, rows.Count(r => r is { Check: EtcdHostCheckKind.Reachability, Severity: EtcdCheckSeverity.Passed }));
         Assert.All(rows.Where(r => r.Check == EtcdHostCheckKind.DataDirectory), r => Assert.Equal(EtcdDataOwner.ThisMember, r.Value));
         Assert.All(rows.Where(r => r.Check == EtcdHostCheckKind.Certificates), r => Assert.IsType<DateTimeOffset>(r.Value));
-        Assert.All(rows.Where(r => r.Check == EtcdHostCheckKind.Manifest), r => Assert.Equal("there, and the topology's own", r.Finding));
+        Assert.All(rows.Where(r => r.Check == EtcdHostCheckKind.Manifest), r => Assert.Equal("exists and matches the topology", r.Finding));
         Assert.Equal(processes, Hosts.Select(h => h.Processes()));
         Assert.Equal(WithoutDirectoryTimes(files), WithoutDirectoryTimes([.. Hosts.Select(h => h.Fingerprint())]));
         RequireHealthy();
@@ -32,7 +32,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
         using IDisposable flipped = Host.Plant("/usr/lib/etcdha-lab/era default containerd cgroupfs", "/usr/lib/etcdha-lab/era default");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
         Assert.Equal((Host.Name, EtcdHostCheckKind.CgroupDriver, "CgroupDriverMismatch"), (error.Member.Name, error.Check, error.ErrorId));
-        Assert.Equal("the kubelet is configured for systemd, but Containerd has cgroupfs", error.Finding);
+        Assert.Equal("the kubelet is configured for systemd, but Containerd uses cgroupfs", error.Finding);
     }
 
     [LabFact]
@@ -53,7 +53,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
         EtcdHostCheck[] wrong = [.. Check().Where(r => r.Severity >= EtcdCheckSeverity.Warning)];
 
         Assert.All(wrong, r => Assert.Equal((Host.Name, EtcdHostCheckKind.Certificates), (r.Member.Name, r.Check)));
-        Assert.Contains(wrong, r => r.Severity == EtcdCheckSeverity.Error && r.Finding == "another CA than the staging folder's: etcd/ca.crt");
+        Assert.Contains(wrong, r => r.Severity == EtcdCheckSeverity.Error && r.Finding == "differs from the CA in the staging folder: etcd/ca.crt");
     }
 
     // What running etcd writes is none of the paths; a probe that came and went leaves a directory's time behind.

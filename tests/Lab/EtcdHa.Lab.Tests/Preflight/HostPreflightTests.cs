@@ -36,7 +36,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
         Assert.Equal(before, _hosts.Select(h => h.Root("find /etc/kubernetes /var/lib/etcd /var/lib/kubelet /home /etc/systemd 2>/dev/null | sort")));
         Assert.All(_hosts, h => Assert.Equal("", h.Root("pgrep -f etcdha-preflight || ss -Hltn '( sport = 2379 or sport = 2380 )'")));
         Assert.DoesNotContain(rows, r => r.Severity == EtcdCheckSeverity.Error && r.Check != EtcdHostCheckKind.DiskLatency);
-        Assert.DoesNotContain(rows, r => r.Finding.Contains("does not tell", StringComparison.Ordinal));
+        Assert.DoesNotContain(rows, r => r.Finding.Contains("did not report", StringComparison.Ordinal));
         Assert.Equal(3, rows.Count(r => r is { Check: EtcdHostCheckKind.DiskLatency, Value: TimeSpan }));
         Assert.Equal(12, rows.Count(r => r is { Check: EtcdHostCheckKind.Reachability, Severity: EtcdCheckSeverity.Passed }));
         Assert.Equal(_hosts.Select(h => h.Name), rows.Select(r => r.Member.Name).Distinct());
@@ -96,7 +96,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
         EtcdHostCheck error = OnlyError(EtcdHostCheckKind.DataDirectory);
 
         Assert.Equal(EtcdDataOwner.AnotherCluster, error.Value);
-        Assert.Matches("holds the data of member [0-9a-f]+ of cluster [0-9a-f]+, last written .*; the topology founds cluster [0-9a-f]+", error.Finding);
+        Assert.Matches("holds the data of member [0-9a-f]+ of cluster [0-9a-f]+, last written .*; the topology's cluster ID is [0-9a-f]+", error.Finding);
     }
 
     [LabFact]
@@ -153,7 +153,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
         {
             EtcdHostCheck pullable = Assert.Single(Check(), r => r is { Check: EtcdHostCheckKind.Image, Severity: EtcdCheckSeverity.Information });
             Assert.Equal(Host.Name, pullable.Member.Name);
-            Assert.Contains("registry.k8s.io:443 takes connections", pullable.Finding, StringComparison.Ordinal);
+            Assert.Contains("registry.k8s.io:443 is reachable", pullable.Finding, StringComparison.Ordinal);
         }
 
         _session.Run("$topology | Install-EtcdImage -StagingPath $staging").RequireNoErrors();

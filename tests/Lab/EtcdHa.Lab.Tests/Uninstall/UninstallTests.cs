@@ -19,7 +19,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         string key = hosts[0].Sha256("/etc/kubernetes/pki/etcd/server.key");
 
         EtcdMemberRemoval one = await RemoveConcurrentlyAsync(staging);
-        Assert.Equal($"etcd on {one.Member.Name} ends; 2 of 3 serve then, quorum 2", one.QuorumEffect);
+        Assert.Equal($"etcd on {one.Member.Name} stops; 2 of 3 stay healthy, quorum 2", one.QuorumEffect);
         Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
         Assert.Equal([true], _session.Run("$topology | Get-EtcdQuorum -StagingPath $staging | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
         ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");

@@ -177,7 +177,8 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal(isThere ? "EtcdV2StoreInUse" : "EtcdUpgradeSkips", errors[0]);
         Assert.Equal("EtcdUpdatePaused", errors[^1]);
         Assert.Equal(Enumerable.Repeat(isThere ? "3.5.16" : "3.5.30", 3), Versions(session));
-        Assert.DoesNotContain(result.Warnings, w => w.Contains("could not be told", StringComparison.Ordinal));
+        Assert.DoesNotContain(result.Warnings, w => w.Contains("could not check whether etcd 3.6", StringComparison.Ordinal));
+        Assert.DoesNotContain(result.Warnings, w => w.Contains("Run Compare-EtcdData to compare", StringComparison.Ordinal));
         Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
     }
 

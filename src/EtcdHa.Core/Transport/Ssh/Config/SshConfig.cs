@@ -4,25 +4,25 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>What is asked of ssh_config: the settings for one host.</summary>
-/// <param name="Host">The host's name as the user wrote it; <c>Host</c> patterns are matched with it.</param>
-/// <param name="UserName">The login name decided already; null when ssh_config may decide.</param>
-/// <param name="HomeDirectory">What <c>~</c> and <c>%d</c> stand for.</param>
+/// <summary>The input for looking up one host's settings in ssh_config.</summary>
+/// <param name="Host">The host name as the user wrote it. <c>Host</c> patterns are matched against this name.</param>
+/// <param name="UserName">The login name if it is already set; null if ssh_config may set it.</param>
+/// <param name="HomeDirectory">The value of <c>~</c> and <c>%d</c>.</param>
 internal sealed record SshConfigQuery(string Host, string? UserName, string LocalUser, string HomeDirectory)
 {
     /// <summary>This machine's name, for <c>%l</c>, <c>%L</c> and <c>%C</c>.</summary>
     public string LocalHost { get; init; } = "";
 
-    /// <summary>The user's number here, for <c>%i</c>.</summary>
+    /// <summary>The local user ID, for <c>%i</c>.</summary>
     public string LocalUserId { get; init; } = "";
 
-    /// <summary>The value of an environment variable for <c>${NAME}</c> in a path; null when it is not set.</summary>
+    /// <summary>Looks up an environment variable for <c>${NAME}</c> in a path. Returns null if the variable is not set.</summary>
     public Func<string, string?> Variable { get; init; } = _ => null;
 }
 
-/// <summary>A keyword's arguments and where they were written.</summary>
+/// <summary>The arguments of an ssh_config keyword, with their file and line.</summary>
 /// <param name="Arguments">The arguments, at least one.</param>
-/// <param name="Line">The line, from 1.</param>
+/// <param name="Line">The line number, starting at 1.</param>
 internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Path, int Line)
 {
     public string Text => Arguments[0];
@@ -30,24 +30,26 @@ internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Pa
     public bool IsNone => Text.Equals("none", StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>The settings ssh_config gives one host: the first value of a keyword wins, identities add up.</summary>
+/// <summary>
+/// The ssh_config settings of one host. The first value of a keyword wins, except that identity and certificate files accumulate.
+/// </summary>
 internal sealed class SshConfig(SshConfigQuery query)
 {
     private readonly Dictionary<string, List<SshConfigValue>> _values = [];
 
-    /// <summary>Lines that were passed over because they mean nothing here, for verbose text.</summary>
+    /// <summary>Verbose messages about lines that were skipped because EtcdHa does not use their keyword.</summary>
     public List<string> Notices { get; } = [];
 
-    /// <summary>The real host name: <c>HostName</c> with <c>%h</c> filled in, else the name asked for; in lower case.</summary>
+    /// <summary>The real host name in lower case: <c>HostName</c> with <c>%h</c> expanded, or else the name that was looked up.</summary>
     public string HostName => (First("HostName") is { } value ? FillHost(value) : query.Host).ToLowerInvariant();
 
-    /// <param name="keyword">As ssh_config(5) writes it.</param>
+    /// <param name="keyword">The keyword, spelled as in ssh_config(5).</param>
     public SshConfigValue? First(string keyword) => All(keyword) is [var first, ..] ? first : null;
 
-    /// <summary>Every value of a keyword that adds up.</summary>
+    /// <summary>Returns all values of a keyword that accumulates, such as IdentityFile.</summary>
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
-    /// <summary>True when a value for the keyword would still count.</summary>
+    /// <summary>Whether another value for the keyword would still take effect.</summary>
     public bool IsOpen(SshConfigKeyword keyword) =>
         keyword.Accumulates
         || (keyword.Name is "ProxyJump" or "ProxyCommand" ? First("ProxyJump") is null && First("ProxyCommand") is null
@@ -62,8 +64,8 @@ internal sealed class SshConfig(SshConfigQuery query)
         }
     }
 
-    /// <summary>Fills in <c>~</c>, the tokens and the environment variables <c>${NAME}</c> of a path.</summary>
-    /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a token is not known here, or a variable not set.</exception>
+    /// <summary>Expands <c>~</c>, percent tokens and <c>${NAME}</c> environment variables in a path.</summary>
+    /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a token is not supported, or a variable is not set.</exception>
     public string FillPath(string text, SshConfigValue value, string userName, int port)
     {
         string path = text == "~" || text.StartsWith("~/", StringComparison.Ordinal) || text.StartsWith("~\\", StringComparison.Ordinal)
@@ -85,12 +87,12 @@ internal sealed class SshConfig(SshConfigQuery query)
         };
     }
 
-    /// <summary>Fills in the tokens of a host.</summary>
+    /// <summary>Expands the percent tokens that describe the host.</summary>
     /// <inheritdoc cref="FillPath"/>
     public string Fill(string text, SshConfigValue value, string userName, int port) =>
         Fill(text, value, token => HostToken(token, userName, port));
 
-    /// <param name="reason">How it is wrong: the rest of a sentence.</param>
+    /// <param name="reason">The problem, as a sentence fragment for the error message.</param>
     public static EtcdSshConfigException Invalid(SshConfigValue value, string reason) =>
         new(EtcdError.SshConfigInvalid, value.Place, reason) { Subject = value.Place };
 
@@ -102,9 +104,9 @@ internal sealed class SshConfig(SshConfigQuery query)
             if (variable is not null && text[i] == '$' && i + 1 < text.Length && text[i + 1] == '{')
             {
                 int close = text.IndexOf('}', i);
-                string variableName = close < 0 ? throw Invalid(value, $"'{text}' has a ${{ without }}") : text[(i + 2)..close];
+                string variableName = close < 0 ? throw Invalid(value, $"'{text}' has a ${{ without a closing }}") : text[(i + 2)..close];
                 filled.Append(variable(variableName)
-                    ?? throw Invalid(value, $"'{text}' names the environment variable '{variableName}', which is not set"));
+                    ?? throw Invalid(value, $"'{text}' refers to the environment variable '{variableName}', which is not set"));
                 i = close;
                 continue;
             }
@@ -117,13 +119,13 @@ internal sealed class SshConfig(SshConfigQuery query)
 
             char name = ++i < text.Length ? text[i] : '\0';
             filled.Append(name == '%' ? "%"
-                : token(name) ?? throw Invalid(value, $"'{text}' has a token that is not supported; %% is a percent sign"));
+                : token(name) ?? throw Invalid(value, $"'{text}' has a token that is not supported; write %% for a percent sign"));
         }
 
         return filled.ToString();
     }
 
-    // Of several hops ssh means the last one.
+    // If ProxyJump has several hops, ssh expands %j to the last hop.
     private string JumpHost()
         => First("ProxyJump") is { } jump && SshConfigJump.Parse(jump.Text) is [.., var last] ? last.HostName : "";
 
@@ -131,7 +133,7 @@ internal sealed class SshConfig(SshConfigQuery query)
     {
         byte[] connection =
             Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{query.LocalHost}{HostName}{port}{userName}"));
-#pragma warning disable CA5350 // OpenSSH's choice for %C: it names a file and protects nothing.
+#pragma warning disable CA5350 // OpenSSH uses SHA-1 for %C. The hash only names a file and has no security role.
         return Convert.ToHexString(SHA1.HashData(connection)).ToLowerInvariant();
 #pragma warning restore CA5350
     }

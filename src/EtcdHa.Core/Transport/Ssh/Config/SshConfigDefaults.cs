@@ -3,7 +3,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>What ssh_config gives a host, null where it gives nothing. What cannot be followed is refused, never left out.</summary>
+/// <summary>
+/// The typed ssh_config settings of a host; each is null if ssh_config does not set it. A setting that cannot be honored causes an error
+/// and is never silently ignored.
+/// </summary>
 internal sealed class SshConfigDefaults(SshConfig config)
 {
     private const string None = "none";
@@ -15,7 +18,10 @@ internal sealed class SshConfigDefaults(SshConfig config)
     public string? UserName => config.First("User")?.Text;
     public int? Port => config.First("Port") is { } value ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
 
-    /// <summary>accept-new is AcceptNew; yes, ask and no are Strict: nothing is asked here, and no key is trusted unseen.</summary>
+    /// <summary>
+    /// The policy from StrictHostKeyChecking: accept-new maps to AcceptNew. yes, ask and no map to Strict, because EtcdHa never prompts and
+    /// never trusts a key unchecked.
+    /// </summary>
     public EtcdHostKeyPolicy? HostKeyPolicy => StrictHostKeyChecking switch
     {
         null => null,
@@ -25,39 +31,39 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     public string? HostKeyAlias => config.First("HostKeyAlias")?.Text;
 
-    /// <summary>Time allowed to connect; null also for none and 0, which leave it to the default.</summary>
+    /// <summary>The connection timeout; null if it is unset, none or 0, which all select the default.</summary>
     public TimeSpan? ConnectTimeout => Time("ConnectTimeout") is { } time && time > TimeSpan.Zero ? time : null;
 
-    /// <summary>How often a silent connection is kept alive; zero: never.</summary>
+    /// <summary>The interval between keep-alive messages on an idle connection; zero disables them.</summary>
     public TimeSpan? KeepAliveInterval => Time("ServerAliveInterval");
 
     public bool? HashKnownHosts => Flag("HashKnownHosts");
     public bool? IdentitiesOnly => Flag("IdentitiesOnly");
 
-    /// <summary>The agent: an absolute path, none, SSH_AUTH_SOCK or $NAME.</summary>
+    /// <summary>The SSH agent: an absolute path, <c>none</c>, <c>SSH_AUTH_SOCK</c> or <c>$NAME</c>.</summary>
     public string? IdentityAgent => config.First("IdentityAgent") is not { } value ? null
         : value.IsNone || value.Text == SshPaths.AgentVariable || value.Text is ['$', not '{', ..] ? value.Text
         : File(value.Text, value);
 
-    /// <summary>The private keys; empty when all are none; null when there is no IdentityFile.</summary>
+    /// <summary>The private key files; empty if every IdentityFile is <c>none</c>; null if there is no IdentityFile.</summary>
     public IEnumerable<string>? IdentityFiles => config.All("IdentityFile") is { Count: > 0 } all ? Files(all) : null;
 
     public IEnumerable<string> CertificateFiles => Files(config.All("CertificateFile"));
 
-    /// <summary>The jump hosts, the first hop first; empty for none; null when there is no ProxyJump.</summary>
+    /// <summary>The jump hosts in connection order; empty for <c>none</c>; null if there is no ProxyJump.</summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHosts => config.First("ProxyJump") is not { } value ? null
         : SshConfigJump.Parse(config.Fill(value.Text, value, _userName, _port))
             ?? throw SshConfig.Invalid(value, $"'{value.Text}' is not a list of {SshConfigJump.Form}");
 
     public IReadOnlyList<string> Notices => StrictHostKeyChecking is "no" or "off" or "false"
         ? [.. config.Notices, config.First("StrictHostKeyChecking")!.Place
-            + $": StrictHostKeyChecking {StrictHostKeyChecking} is not followed; only known host keys are accepted"]
+            + $": StrictHostKeyChecking {StrictHostKeyChecking} is ignored; only known host keys are accepted"]
         : config.Notices;
 
     private string? StrictHostKeyChecking => config.First("StrictHostKeyChecking")?.Text.ToLowerInvariant();
 
-    /// <param name="target">The host as the user named it, and the file.</param>
-    /// <param name="areJumpHostsDecided">True: ProxyJump and ProxyCommand no longer count.</param>
+    /// <param name="target">The host as the user named it, and the ssh_config file to read.</param>
+    /// <param name="areJumpHostsDecided">Whether the jump hosts are already set, so that ProxyJump and ProxyCommand are ignored.</param>
     public static SshConfigDefaults Read(
         SshEnvironment environment, EtcdSshTarget target, string? userName, bool areJumpHostsDecided, Func<string, string> expand)
     {
@@ -86,16 +92,16 @@ internal sealed class SshConfigDefaults(SshConfig config)
             Refuse(found, "ProxyCommand");
         }
 
-        // The keys it prints would count as known_hosts' do.
+        // KnownHostsCommand cannot be ignored, because ssh treats the keys that the command prints like known_hosts entries.
         Refuse(found, "KnownHostsCommand");
         return new SshConfigDefaults(found);
     }
 
-    /// <summary>Tells what is decided by now, for the tokens of paths and hosts. To be called before those are asked for.</summary>
+    /// <summary>Sets the final user name and port for token expansion. Call this method before reading any path or jump host.</summary>
     public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
 
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>
-    /// <returns>Paths; empty for none; null when the keyword is not given.</returns>
+    /// <returns>The paths; empty for <c>none</c>; null if the keyword is not set.</returns>
     public IEnumerable<string>? HostKeyFiles(string keyword) =>
         config.First(keyword) is not { } value ? null
         : value.IsNone ? []

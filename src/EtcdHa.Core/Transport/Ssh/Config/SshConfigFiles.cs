@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>The ssh_config files of the workstation's disk.</summary>
+/// <summary>Reads ssh_config files from the workstation's disk.</summary>
 internal sealed class SshConfigFiles : ISshConfigFiles
 {
     private const int MaximumLength = 1 << 20;
@@ -22,7 +22,7 @@ internal sealed class SshConfigFiles : ISshConfigFiles
 
             using StreamReader reader = new(stream, Encoding.UTF8);
             return BoundedText.Read(reader, MaximumLength - 1)
-                ?? throw new EtcdSshConfigException(EtcdError.SshConfigUnreadable, path, "it is larger than 1 MiB") { Subject = path };
+                ?? throw new EtcdSshConfigException(EtcdError.SshConfigUnreadable, path, "the file exceeds 1 MiB") { Subject = path };
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -62,12 +62,12 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
     }
 
-    // Making an expression takes longer than connecting does, and nearly every workstation includes *.conf.
+    // Avoid a regex for simple patterns: building one takes longer than connecting, and nearly every workstation has an Include of *.conf.
     private static Func<string, bool> Matcher(string part) => part.IndexOfAny(['[', '\\']) < 0
         ? name => FileSystemName.MatchesSimpleExpression(part, name, ignoreCase: false)
         : Expression(part).IsMatch;
 
-    // glob(7): a ! negates a bracket; one that does not close stands for itself. No backtracking, so that no pattern takes long.
+    // Follows glob(7): ! negates a bracket expression, and an unclosed [ is literal. Backtracking is disabled so that no pattern is slow.
     private static Regex Expression(string part)
     {
         StringBuilder expression = new("^");

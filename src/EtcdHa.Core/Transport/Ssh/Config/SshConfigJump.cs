@@ -6,7 +6,7 @@ internal static class SshConfigJump
     public const string Form = "[user@]host[:port], separated by commas";
     private const string Scheme = "ssh://";
 
-    /// <returns>The hops, the first one first; none for <c>none</c>; null when the text is not a list of hops.</returns>
+    /// <returns>The hops in connection order; empty for <c>none</c>; null if the text is not a valid list of hops.</returns>
     public static IReadOnlyList<EtcdSshTarget>? Parse(string text)
     {
         if (text.Equals("none", StringComparison.OrdinalIgnoreCase))
@@ -24,7 +24,7 @@ internal static class SshConfigJump
         string hop = isUri ? text[Scheme.Length..] : text;
         hop = isUri && hop.EndsWith('/') ? hop[..^1] : hop;
 
-        // A port may be left empty. An IPv6 address stands in brackets, as ssh demands.
+        // The port may be empty. As in ssh, an IPv6 address must be in brackets.
         hop = hop.EndsWith(':') ? hop[..^1] : hop;
         string host = hop[(hop.LastIndexOf('@') + 1)..];
         if ((isUri && hop.Contains('?', StringComparison.Ordinal)) || (!host.StartsWith('[') && host.Count(c => c == ':') > 1))

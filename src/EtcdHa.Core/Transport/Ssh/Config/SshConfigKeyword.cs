@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>A keyword of ssh_config that means something here: how many arguments it takes and which are valid.</summary>
-/// <param name="Name">As ssh_config(5) writes it.</param>
-/// <param name="Form">What an argument must be, for messages.</param>
+/// <summary>An ssh_config keyword that EtcdHa uses, with the rules for its arguments.</summary>
+/// <param name="Name">The keyword, spelled as in ssh_config(5).</param>
+/// <param name="Form">A description of a valid argument, for error messages.</param>
 internal sealed record SshConfigKeyword(string Name, string Form, Func<string, bool> IsValid)
 {
     // Time units in seconds (sshd_config(5), TIME FORMATS).
@@ -12,21 +12,21 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
 
     private static readonly Dictionary<string, SshConfigKeyword> All = Table();
 
-    /// <summary>True when every occurrence counts, not only the first.</summary>
+    /// <summary>Whether every occurrence of the keyword takes effect, not only the first.</summary>
     public bool Accumulates => Name is "IdentityFile" or "CertificateFile";
 
-    /// <summary>True when one line may have several arguments.</summary>
+    /// <summary>Whether the keyword accepts several arguments on one line.</summary>
     public bool TakesSeveral => Name is "UserKnownHostsFile" or "GlobalKnownHostsFile";
 
-    /// <summary>True when the argument is the rest of the line as written.</summary>
+    /// <summary>Whether the keyword's argument is the unparsed rest of the line.</summary>
     public bool TakesRest => Name is "ProxyJump" or "ProxyCommand" or "KnownHostsCommand";
 
-    /// <param name="keyword">In lower case.</param>
-    /// <returns>The keyword; null when it means nothing here.</returns>
+    /// <param name="keyword">The keyword in lower case.</param>
+    /// <returns>The keyword's definition; null if EtcdHa does not use the keyword.</returns>
     public static SshConfigKeyword? Find(string keyword) => All.GetValueOrDefault(keyword);
 
     /// <param name="text">Seconds, or numbers with units such as <c>1m30s</c>; <c>none</c> is 0.</param>
-    /// <returns>The time; null when the text is none or longer than 24 days, which no timer can wait.</returns>
+    /// <returns>The duration; null if the text is invalid or exceeds 24 days, the limit of a timer.</returns>
     public static TimeSpan? Time(string text)
     {
         if (text.Equals("none", StringComparison.OrdinalIgnoreCase))
@@ -70,7 +70,7 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
         ];
         SshConfigKeyword[] all =
         [
-            .. words.Select(name => new SshConfigKeyword(name, "not empty", text => text.Length > 0)),
+            .. words.Select(name => new SshConfigKeyword(name, "non-empty", text => text.Length > 0)),
             new("IdentityAgent", "a path, none, SSH_AUTH_SOCK or $NAME", text => text is [not '$', ..] or ['$', '{', ..]
                 || (text.Length > 1 && text.Skip(1).All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))),
             new("ProxyJump", "none or " + SshConfigJump.Form, text => SshConfigJump.Parse(text) is not null),

@@ -4,16 +4,16 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 
 /// <summary>One line of an ssh_config file, split as OpenSSH does (readconf.c, process_config_line_depth; misc.c, argv_split).</summary>
 /// <param name="Keyword">The keyword in lower case.</param>
-/// <param name="Rest">What follows it, as written.</param>
-/// <param name="Arguments">What follows it in words: quotes and escapes taken out, a comment left out.</param>
+/// <param name="Rest">The unparsed text after the keyword.</param>
+/// <param name="Arguments">The words after the keyword, without quotes, escapes or a trailing comment.</param>
 internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<string> Arguments)
 {
     private static readonly char[] LineEnd = [' ', '\t', '\r', '\n', '\f'];
     private static readonly char[] Blank = [' ', '\t', '\r'];
     private static readonly char[] KeywordEnd = [' ', '\t', '\r', '=', '"'];
 
-    /// <returns>The keyword and its arguments; null for an empty line and a comment.</returns>
-    /// <exception cref="FormatException">The line is malformed; the message says how, for use in an error.</exception>
+    /// <returns>The keyword and its arguments; null for an empty line or a comment.</returns>
+    /// <exception cref="FormatException">The line is malformed. The message describes the problem, for use in an error.</exception>
     public static SshConfigLine? Parse(string text)
     {
         string line = text.TrimEnd(LineEnd).TrimStart(Blank);
@@ -26,7 +26,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
         string keyword = end < 0 ? line : line[..end];
         string rest = end < 0 ? "" : line[end..].TrimStart(Blank);
 
-        // One = may stand between the keyword and its argument.
+        // A single = may separate the keyword from its argument.
         rest = rest.StartsWith('=') ? rest[1..].TrimStart(Blank) : rest;
         return keyword.Length == 0 ? throw new FormatException("the line does not begin with a keyword")
             : rest.Length == 0 ? throw new FormatException($"the keyword {keyword} has no argument")
@@ -44,7 +44,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
                 i++;
             }
 
-            // A # begins a comment only where a word would begin.
+            // A # starts a comment only at the beginning of a word.
             if (i == text.Length || text[i] == '#')
             {
                 return words;

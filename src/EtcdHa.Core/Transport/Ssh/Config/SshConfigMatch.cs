@@ -1,27 +1,29 @@
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>What is known of a block: whether it applies, and if that cannot be told, why.</summary>
-/// <param name="Applies">True when its lines count; also true when that cannot be told.</param>
-/// <param name="Undecided">The criterion that cannot be told here; null when it is decided.</param>
-/// <param name="Place"><c>file:line</c> of its Match line.</param>
+/// <summary>The result of evaluating a <c>Host</c> or <c>Match</c> block.</summary>
+/// <param name="Applies">Whether the block's lines apply. Also true if the block cannot be evaluated.</param>
+/// <param name="Undecided">The criterion that EtcdHa cannot evaluate; null if all criteria were evaluated.</param>
+/// <param name="Place">The <c>file:line</c> of the block's Match line.</param>
 internal readonly record struct SshConfigBlock(bool Applies, string? Undecided = null, string Place = "");
 
-/// <summary>Decides <c>Host</c> and <c>Match</c> lines. What cannot be told here, such as <c>exec</c>, is left undecided.</summary>
+/// <summary>
+/// Evaluates <c>Host</c> and <c>Match</c> lines. Criteria that EtcdHa cannot evaluate, such as <c>exec</c>, are marked as undecided.
+/// </summary>
 internal static class SshConfigMatch
 {
     private static readonly string[] Undecidable = ["exec", "localnetwork", "tagged", "version", "sessiontype", "command"];
 
-    /// <param name="host">The name as the user wrote it.</param>
+    /// <param name="host">The host name as the user wrote it.</param>
     /// <exception cref="FormatException">A pattern is empty.</exception>
     public static SshConfigBlock Host(SshConfigLine line, string host) =>
         line.Arguments.Count == 0 || line.Arguments.Contains("")
             ? throw new FormatException("the keyword Host has an empty pattern")
             : new SshConfigBlock(SshPattern.MatchesAny(line.Arguments, host));
 
-    /// <param name="isFinalPass">True when the files are read again, with the host name known: <c>final</c> and <c>canonical</c> count then
-    /// only.</param>
-    /// <param name="place">Its <c>file:line</c>.</param>
-    /// <param name="config">What the lines before have given.</param>
+    /// <param name="isFinalPass">Whether the files are being read a second time, with the host name known. <c>final</c> and
+    /// <c>canonical</c> match only in that pass.</param>
+    /// <param name="place">The <c>file:line</c> of the Match line.</param>
+    /// <param name="config">The settings from the preceding lines.</param>
     /// <exception cref="FormatException">A criterion is unknown or lacks its argument.</exception>
     public static SshConfigBlock Match(SshConfigLine line, string place, SshConfigQuery query, SshConfig config, bool isFinalPass)
     {
@@ -67,7 +69,7 @@ internal static class SshConfigMatch
         }
 
         return line.Arguments.Count == 0 || (all && others > 0)
-            ? throw new FormatException("Match takes 'all' alone, or other criteria")
+            ? throw new FormatException("Match needs either 'all' alone or at least one other criterion")
             : new SshConfigBlock(applies, applies ? undecided : null, place);
     }
 }

@@ -2,24 +2,27 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 
 internal interface ISshConfigFiles
 {
-    /// <param name="isUsers">True for the user's own file, which others must not be able to write.</param>
-    /// <returns>Its text; null when it is not there.</returns>
+    /// <param name="isUsers">Whether this is the user's own file, which must not be writable by others.</param>
+    /// <returns>The file's text; null if the file does not exist.</returns>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>.</exception>
     string? Read(string path, bool isUsers);
 
     /// <summary>Finds the files of an Include line.</summary>
     /// <param name="pattern">An absolute path; <c>*</c>, <c>?</c> and <c>[…]</c> are wildcards.</param>
-    /// <returns>Paths in ordinal order; none when nothing matches.</returns>
+    /// <returns>The matching paths in ordinal order; empty if nothing matches.</returns>
     IReadOnlyList<string> Glob(string pattern);
 }
 
-/// <summary>Reads the part of ssh_config(5) that decides where and how a host is reached. Pure apart from the files it is given.</summary>
+/// <summary>
+/// Reads the ssh_config(5) settings that determine where and how to connect to a host. All file access goes through
+/// <see cref="ISshConfigFiles"/>.
+/// </summary>
 internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery query)
 {
-    // readconf.c, READCONF_MAX_DEPTH. A file that includes itself ends here too.
+    // The Include depth limit of OpenSSH (readconf.c, READCONF_MAX_DEPTH). The limit also stops a file that includes itself.
     private const int MaximumDepth = 16;
 
-    // A tree of includes may still be wide: 16 levels of a file that includes itself twice.
+    // The depth limit alone is not enough: a file that includes itself twice doubles the file count at each of 16 levels.
     private const int MaximumFiles = 256;
 
     private static readonly char[] JumpEnd = [' ', '\t', '\r', '#'];
@@ -31,21 +34,20 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     private bool _isFinalPass;
     private bool _wantsFinalPass;
 
-    /// <param name="path">The file; when it is not there nothing is set.</param>
-    /// <param name="systemPath">The system's file, which ssh reads after <c>~/.ssh/config</c>; null beside a file that was named, which
-    /// counts alone.</param>
-    /// <returns>The settings and the lines passed over.</returns>
-    /// <exception cref="EtcdSshConfigException">
-    /// <c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUndecided</c>: a line that counts stands under a Match that cannot be
-    /// decided here; <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>: of a file.
-    /// </exception>
+    /// <param name="path">The ssh_config file. A missing file sets nothing.</param>
+    /// <param name="systemPath">The system-wide file, which ssh reads after <c>~/.ssh/config</c>. Null if the user named a file, because
+    /// only that file is then read.</param>
+    /// <returns>The settings, and notices about skipped lines.</returns>
+    /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUndecided</c>: a relevant
+    /// line is in a Match block that EtcdHa cannot evaluate; <c>SshConfigUnreadable</c> or <c>SshConfigWritableByOthers</c> for any of the
+    /// files.</exception>
     public static SshConfig Read(string path, string? systemPath, SshConfigQuery query, ISshConfigFiles files)
     {
         SshConfigReader reader = new(files, query);
         reader.Pass(path, systemPath);
         if (reader._wantsFinalPass)
         {
-            // As ssh does for a "Match final": what the first pass has decided stays.
+            // Like ssh, read the files again for "Match final". Values from the first pass are kept.
             reader._isFinalPass = true;
             reader.Pass(path, systemPath);
         }
@@ -132,7 +134,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // A file included under a block that does not apply applies nowhere, whatever its own Host lines say.
+    // If an Include is in a block that does not apply, the whole included file is ignored, regardless of its own Host lines.
     private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
         !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
 
@@ -140,7 +142,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     {
         if (keyword.TakesRest)
         {
-            // Of ProxyJump ssh reads no further than the first blank or comment.
+            // ssh reads the ProxyJump value only up to the first whitespace or comment.
             string rest = keyword.Name == "ProxyJump" ? line.Rest.Split(JumpEnd)[0] : line.Rest;
             return keyword.IsValid(rest)
                 ? [rest]
@@ -171,7 +173,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
                 if (depth + 1 > MaximumDepth || ++_fileCount > MaximumFiles)
                 {
                     throw SshConfig.Invalid(
-                        value, $"files are included more than {MaximumDepth} deep or more than {MaximumFiles} in number");
+                        value, $"Include is nested more than {MaximumDepth} levels deep or reads more than {MaximumFiles} files");
                 }
 
                 File(path, depth + 1, block);

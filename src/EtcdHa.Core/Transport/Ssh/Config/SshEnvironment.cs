@@ -4,9 +4,9 @@ using System.Runtime.InteropServices;
 
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>What the workstation gives SSH by default, as values, so that tests choose them.</summary>
-/// <param name="UserName">The user who runs the session: the default login name.</param>
-/// <param name="HomeDirectory">What a leading <c>~</c> stands for; absolute.</param>
+/// <summary>The workstation's defaults for SSH. They are plain values so that tests can replace them.</summary>
+/// <param name="UserName">The local user, who is also the default login name.</param>
+/// <param name="HomeDirectory">The absolute path that replaces a leading <c>~</c>.</param>
 internal sealed record SshEnvironment(
     string UserName,
     string HomeDirectory,
@@ -17,22 +17,23 @@ internal sealed record SshEnvironment(
 
     public Func<string, string?> Variable { get; init; } = _ => null;
 
-    /// <summary>This machine's name, as it has it.</summary>
+    /// <summary>The local host name, as the operating system reports it.</summary>
     public string LocalHost { get; init; } = "";
 
-    /// <summary>The user's number; 0 on Windows, as for its ssh.</summary>
+    /// <summary>The local user ID; 0 on Windows, as in OpenSSH for Windows.</summary>
     public string LocalUserId { get; init; } = "0";
 
-    /// <summary>It lies beside <see cref="SystemKnownHostsFile"/>.</summary>
+    /// <summary>The system-wide ssh_config, in the same folder as <see cref="SystemKnownHostsFile"/>.</summary>
     public string SystemConfigFile => Path.Combine(Path.GetDirectoryName(SystemKnownHostsFile)!, "ssh_config");
 
-    /// <summary>The agent that is asked when neither a setting nor <c>SSH_AUTH_SOCK</c> names one; null: none.</summary>
+    /// <summary>The SSH agent to use if neither a setting nor <c>SSH_AUTH_SOCK</c> names an agent; null for no agent.</summary>
     public string? DefaultAgent { get; init; }
 
-    /// <summary>Null: there is no ssh_config.</summary>
+    /// <summary>Access to the ssh_config files; null to read no ssh_config.</summary>
     internal ISshConfigFiles? ConfigFiles { get; init; }
 
-    /// <returns>OpenSSH's places: <c>/etc/ssh/ssh_known_hosts</c>, on Windows <c>%ProgramData%\ssh\ssh_known_hosts</c>.</returns>
+    /// <returns>The environment with OpenSSH's default paths: <c>/etc/ssh/ssh_known_hosts</c>, or <c>%ProgramData%\ssh\ssh_known_hosts</c>
+    /// on Windows.</returns>
     public static SshEnvironment Current()
     {
         string system = OperatingSystem.IsWindows()

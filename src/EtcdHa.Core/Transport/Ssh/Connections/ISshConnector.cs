@@ -3,11 +3,12 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>Opens SSH connections. The seam between what is done on hosts and how they are reached.</summary>
+/// <summary>Opens SSH connections. This interface separates the work on hosts from the connection method.</summary>
 internal interface ISshConnector
 {
     /// <summary>Connects, verifies the host key and logs in.</summary>
     /// <returns>The open connection; the caller disposes it.</returns>
-    /// <exception cref="EtcdSshException">The host cannot be reached; its subclasses: host key refused, login refused.</exception>
+    /// <exception cref="EtcdSshException">The host cannot be reached. Subclasses indicate a rejected host key or a failed
+    /// login.</exception>
     Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken);
 }

@@ -2,10 +2,10 @@ using System.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>Asks the user for secrets. Implemented where there is a user to ask.</summary>
+/// <summary>Prompts the user for secrets. Implemented by callers that can interact with a user.</summary>
 internal interface ISshSecretPrompt
 {
-    /// <param name="isRepeated">True: the passphrase given before was wrong.</param>
-    /// <returns>The passphrase, which the caller disposes; empty or null when there is none, or nobody to ask.</returns>
+    /// <param name="isRepeated">Whether the previous passphrase was wrong.</param>
+    /// <returns>The passphrase, which the caller disposes of; empty or null if none was entered or prompting is not possible.</returns>
     Task<SecureString?> AskPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken);
 }

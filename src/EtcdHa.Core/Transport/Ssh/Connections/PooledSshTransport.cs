@@ -2,8 +2,8 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>One user's share of a pooled connection: disposing it gives the share back.</summary>
-/// <param name="giveBack">Takes the share back; true: nobody new is to get the connection.</param>
+/// <summary>One caller's handle to a pooled connection. Disposing of the handle returns the connection to the pool.</summary>
+/// <param name="giveBack">Returns the connection to the pool. The argument is true if the connection must not be handed out again.</param>
 internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> giveBack) : ISshTransport
 {
     private volatile bool _isDoubtful;
@@ -39,7 +39,7 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The host may hang: a new connection shows it sooner than another command on this one would.
+            // The host may be hung. A new connection detects that sooner than another command on this connection would.
             _isDoubtful = true;
             throw;
         }

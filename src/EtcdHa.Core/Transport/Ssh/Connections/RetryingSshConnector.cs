@@ -4,20 +4,21 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
 /// <summary>
-/// Connects again when a host hung up before it said who it is: sshd does so while too many others are logging in (sshd_config(5),
-/// MaxStartups). Nothing has been done by then. The pauses double, and are drawn at random, so that hosts and workstations that were
-/// refused together do not come back together. An sshd that shuts an address out for a while (PerSourcePenalties) is given longer.
+/// Retries a connection that the host closed before sending its SSH banner. sshd does that while too many other logins are pending
+/// (sshd_config(5), MaxStartups), and nothing has run at that point. The delays double and have random jitter, so connections that were
+/// refused together do not retry together. Longer delays apply if sshd has temporarily blocked the client address (PerSourcePenalties).
 /// </summary>
 internal sealed class RetryingSshConnector(
     ISshConnector connector, Func<TimeSpan, CancellationToken, Task>? wait = null, SshConnectionLog? log = null) : ISshConnector
 {
-    /// <summary>How often a host is dialled: with the pauses between, about 15 seconds.</summary>
+    /// <summary>The maximum number of connection attempts. With the delays, the attempts take about 15 seconds.</summary>
     public const int MaximumAttempts = 10;
 
     public static readonly TimeSpan MaximumPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    // sshd shuts out for 15 seconds at least (PerSourcePenalties, min), and mostly for a little more: half of these pauses outlasts that.
+    // sshd blocks an address for at least 15 seconds (PerSourcePenalties, min), and usually a little longer. Even if jitter halves these
+    // delays, their sum is longer than that.
     private static readonly TimeSpan[] PausesShutOut = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
@@ -32,7 +33,7 @@ internal sealed class RetryingSshConnector(
             }
             catch (EtcdSshException e) when (e.Id == EtcdError.SshHungUp && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
-                // A jump host that hung up has been dialled again already.
+                // The filter excludes errors from a jump host, because the connection to the jump host has already been retried.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
             catch (EtcdSshException e) when (e.Id == EtcdError.SshShutOut && subject.Equals(e.Subject) && shutOut < PausesShutOut.Length)
@@ -44,7 +45,7 @@ internal sealed class RetryingSshConnector(
         }
     }
 
-    /// <summary>The pause after an attempt: at least half of what its number allows.</summary>
+    /// <summary>Returns the delay after an attempt: a random value between half and all of the backoff for that attempt.</summary>
     private static TimeSpan Pause(int attempt)
     {
         TimeSpan most = FirstPause * Math.Pow(2, attempt - 1);

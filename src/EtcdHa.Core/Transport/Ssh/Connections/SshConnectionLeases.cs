@@ -2,7 +2,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>Lends one pool of connections to commands that are under way together, and closes it behind the last.</summary>
+/// <summary>Shares one connection pool among commands that run at the same time, and closes the pool when the last command ends.</summary>
 internal sealed class SshConnectionLeases
 {
     private readonly object _lock = new();
@@ -33,7 +33,7 @@ internal sealed class SshConnectionLeases
     }
 }
 
-/// <summary>One command's share in the connections of its pipeline.</summary>
+/// <summary>One command's lease on the connection pool of its pipeline.</summary>
 internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack) : IDisposable
 {
     private Action? _giveBack = giveBack;
@@ -43,6 +43,6 @@ internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack
     /// <inheritdoc cref="SshConnectionPool.Through"/>
     public ISshConnector Through(Func<ISshConnector, ISshConnector> opener) => pool.Through(opener);
 
-    /// <summary>Returns the lease; the last one closes the connections, within 300 ms. May be called more than once.</summary>
+    /// <summary>Returns the lease. Returning the last lease closes the connections within 300 ms. Safe to call more than once.</summary>
     public void Dispose() => Interlocked.Exchange(ref _giveBack, null)?.Invoke();
 }

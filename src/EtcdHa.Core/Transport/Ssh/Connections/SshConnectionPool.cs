@@ -3,17 +3,20 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>One connection a target, opened by who asks first and shared. One that broke is replaced for who asks next.</summary>
-/// <param name="keepsIdle">True: a connection nobody uses is kept for who asks later; false: it is closed.</param>
+/// <summary>
+/// Keeps one shared connection per target. The first request opens the connection, and a broken connection is replaced at the next request.
+/// </summary>
+/// <param name="keepsIdle">Whether an unused connection stays open for later requests.</param>
 internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 {
-    // With the 1.5 s that a stopped command's work may take, under the 2 seconds of Ctrl+C. A close that a peer answers takes milliseconds.
+    // A cancelled command may take 1.5 s to stop, and the total must stay under the 2 seconds allowed for Ctrl+C. A responsive host closes
+    // in milliseconds.
     private static readonly TimeSpan CloseTime = TimeSpan.FromMilliseconds(300);
 
     private readonly object _lock = new();
     private readonly List<Shared> _connections = [];
 
-    // No timer and no wait handle: nothing to dispose, and attempts left behind may still look at it.
+    // This source is never disposed of: it has no timer or wait handle, and abandoned connection attempts may still read its token.
     private readonly CancellationTokenSource _closing = new();
 
     public bool IsConnected(ResolvedSshTarget target)
@@ -24,11 +27,12 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         }
     }
 
-    /// <summary>A connector that uses the pool's connection where there is one.</summary>
-    /// <param name="opener">Makes what opens connections that are not there yet; it is given the connector itself, for jump hosts.</param>
+    /// <summary>Returns a connector that reuses the pool's connections.</summary>
+    /// <param name="opener">Creates the connector that opens new connections. It receives the pooling connector, to use for jump
+    /// hosts.</param>
     public ISshConnector Through(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
 
-    // Disposing what is returned leaves the connection to the pool. Who cancels ends the wait, not the attempt: who asks later has it.
+    // Disposing of the result returns the connection to the pool. Cancellation ends only the wait; the attempt continues for later callers.
     private async Task<ISshTransport> ConnectAsync(ISshConnector connector, ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         while (true)
@@ -48,12 +52,12 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
                 throw;
             }
 
-            // It broke while nobody used it.
+            // The connection broke while it was idle.
             Return(connection, retire: true);
         }
     }
 
-    /// <summary>Closes every connection and ends attempts under way. A peer that does not let go is left to itself.</summary>
+    /// <summary>Closes every connection and cancels pending attempts. A connection that does not close in time is abandoned.</summary>
     public void Dispose()
     {
         Shared[] connections;
@@ -79,7 +83,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
             Shared? found = Find(target);
 
-            // Task.Run: key files and known_hosts are not read under the lock.
+            // Task.Run keeps the reading of key files and known_hosts outside the lock.
             Shared connection = found
                 ?? new(target, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
             if (found is null)
@@ -121,28 +125,29 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             _pool.ConnectAsync(_opener, target, cancellationToken);
     }
 
-    // A connection, open or being opened. What may be set belongs to the pool's lock.
+    // A connection that is open or being opened. The pool's lock protects the settable properties.
     private sealed class Shared(ResolvedSshTarget target, Task<ISshTransport> opened)
     {
         public ResolvedSshTarget Target => target;
 
         public Task<ISshTransport> Opened => opened;
 
-        /// <summary>How many use it or wait for it.</summary>
+        /// <summary>The number of callers that use or wait for the connection.</summary>
         public int Users { get; set; }
 
-        /// <summary>True when nobody new is to get it: it broke, or a command on it did not end.</summary>
+        /// <summary>Whether the connection must not be handed out again, because it broke or a command on it did not finish.</summary>
         public bool IsRetired { get; set; }
 
         public bool IsUsable => !IsRetired && (!opened.IsCompleted || opened.IsCompletedSuccessfully);
 
-        /// <summary>Closes it, if it was opened. Never throws.</summary>
+        /// <summary>Closes the connection if it was opened. Never throws.</summary>
         public async Task CloseAsync()
         {
             await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (opened.IsCompletedSuccessfully)
             {
-                // The pool's end waits for it on a thread that may have a context.
+                // ConfigureAwait(false) is required: the pool's Dispose blocks on this task, possibly on a thread with a synchronization
+                // context.
                 await opened.Result.DisposeAsync().ConfigureAwait(false);
             }
         }

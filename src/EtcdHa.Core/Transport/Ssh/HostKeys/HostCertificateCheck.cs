@@ -5,25 +5,27 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Decides whether a host's certificate vouches for its key, as OpenSSH does (sshconnect.c, check_host_key; sshkey.c,
-/// sshkey_cert_check_host): known_hosts trusts its CA for the host, and it is a host's, valid now, for this name, without critical options
-/// and not signed with SHA-1. A certificate that names no host is refused, as by OpenSSH since 2025. SSH.NET verifies the signatures.
+/// Validates an SSH host certificate as OpenSSH does (sshconnect.c, check_host_key; sshkey.c, sshkey_cert_check_host). known_hosts must
+/// trust the CA for the host. The certificate must be a host certificate, be valid now, list the host name, have no critical options, and
+/// not be signed with SHA-1. A certificate without principals is rejected, as in OpenSSH since 2025. SSH.NET verifies the signatures.
 /// </summary>
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
-    /// <summary>A problem that SSH.NET finds.</summary>
-    public const string WrongSignature = "the CA's signature of it, or the host's of this connection, is wrong";
+    /// <summary>The reason to report when SSH.NET rejects a signature.</summary>
+    public const string WrongSignature = "the CA's signature on the certificate, or the host's signature for this connection, is invalid";
 
-    // OpenSSH's CASignatureAlgorithms without those of hardware tokens, which SSH.NET cannot verify.
+    // OpenSSH's CASignatureAlgorithms, except the hardware token algorithms, which SSH.NET cannot verify.
     private static readonly string[] SignatureAlgorithms =
         ["ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "rsa-sha2-512", "rsa-sha2-256"];
 
     public SshCertificate? Presented { get; private set; }
 
-    /// <summary>What known_hosts says of the CA; Unknown also when the certificate has no signature of it that counts.</summary>
+    /// <summary>
+    /// The known_hosts verdict on the certificate's CA. Also Unknown if the certificate has no acceptable signature from that CA.
+    /// </summary>
     public HostKeyVerdict Ca { get; private set; } = new(HostKeyStatus.Unknown, null);
 
-    /// <summary>Why the certificate does not vouch for the key, for a message; null when it does.</summary>
+    /// <summary>The reason why the certificate was rejected, for an error message; null if the certificate is valid.</summary>
     public string? Problem { get; private set; }
 
     public bool Counts(SshCertificate certificate)
@@ -32,7 +34,7 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
         Ca = knownHosts.CheckAuthority(target.KnownHostsName, certificate);
         SshHostKey ca = certificate.Ca;
         Problem = Ca.Status != HostKeyStatus.Trusted
-            ? $"known_hosts does not trust its CA {ca.Type} {ca.Fingerprint} for {target.KnownHostsName}"
+            ? $"known_hosts does not trust the CA {ca.Type} {ca.Fingerprint} for {target.KnownHostsName}"
             : Refuse(certificate);
         return Problem is null;
     }
@@ -41,16 +43,16 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     {
         string name = target.KnownHostsName.WithoutPort ?? target.KnownHostsName.Text;
         int side = certificate.CompareTo(clock.GetUtcNow());
-        return certificate.Kind != SshCertificateKind.Host ? "it is a user's certificate, not a host's"
-            : side < 0 ? $"it is not valid before {SshCertificate.Time(certificate.ValidAfter)}"
-            : side > 0 ? $"it expired at {SshCertificate.Time(certificate.ValidBefore)}"
-            : certificate.Principals.Count == 0 ? "it names no host"
+        return certificate.Kind != SshCertificateKind.Host ? "the certificate is a user certificate, not a host certificate"
+            : side < 0 ? $"the certificate is not valid before {SshCertificate.Time(certificate.ValidAfter)}"
+            : side > 0 ? $"the certificate expired at {SshCertificate.Time(certificate.ValidBefore)}"
+            : certificate.Principals.Count == 0 ? "the certificate lists no host names"
             : !certificate.Principals.Any(principal => SshPattern.Matches(principal, name))
-                ? $"it is for {SshErrors.Plain(string.Join(", ", certificate.Principals))}, not for {name}"
+                ? $"the certificate is for {SshErrors.Plain(string.Join(", ", certificate.Principals))}, not for {name}"
             : certificate.CriticalOptions is [var option, ..]
-                ? $"it has the critical option '{SshErrors.Plain(option)}', which no host's certificate may have"
+                ? $"the certificate has the critical option '{SshErrors.Plain(option)}', which is not allowed in a host certificate"
             : !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
-                ? $"its CA signed it with {SshErrors.Plain(certificate.SignatureAlgorithm)}, which is not accepted"
+                ? $"the certificate is signed with {SshErrors.Plain(certificate.SignatureAlgorithm)}, which is not accepted"
             : null;
     }
 }

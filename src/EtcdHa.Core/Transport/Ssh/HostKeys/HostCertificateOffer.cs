@@ -9,12 +9,12 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 internal static class HostCertificateOffer
 {
     /// <summary>
-    /// Offers certificates of every kind of key that is offered, before the plain keys. SSH.NET verifies the host's signature of the
-    /// exchange, the CA's signature of the certificate and its dates. A certificate that does not count is taken for the plain key in it,
-    /// as in OpenSSH: the host has to prove that it holds it all the same.
+    /// Adds a certificate algorithm for every offered host key type, ahead of the plain key algorithms. SSH.NET verifies the host's
+    /// signature of the key exchange, the CA's signature, and the certificate's dates. As in OpenSSH, a rejected certificate is treated as
+    /// its plain key, and the host must still show that it holds the private key.
     /// </summary>
-    /// <param name="connection">The connection about to be made; its plain host key algorithms are decided.</param>
-    /// <param name="counts">Judges a certificate of which nothing is verified yet. Throws when the host is refused.</param>
+    /// <param name="connection">The connection to be opened. Its plain host key algorithms must already be set.</param>
+    /// <param name="counts">Evaluates a certificate before any signature is verified. Throws to reject the host.</param>
     public static void Add(ConnectionInfo connection, ResolvedSshTarget target, Func<SshCertificate, bool> counts)
     {
         Dictionary<string, Func<byte[], KeyHostAlgorithm>> plain = connection.HostKeyAlgorithms

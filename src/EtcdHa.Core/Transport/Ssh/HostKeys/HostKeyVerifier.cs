@@ -4,7 +4,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>Decides on the key a host presents, and keeps why it refuses, which SSH.NET does not tell. Fails closed.</summary>
+/// <summary>
+/// Verifies the key that a host presents, and records the reason for a rejection, which SSH.NET does not report. Fails closed.
+/// </summary>
 internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
     private readonly HostCertificateCheck _certificate = new(target, knownHosts, clock);
@@ -12,14 +14,15 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     private SshHostKey? _accepted;
     private bool _closed;
 
-    /// <summary>Why the key was refused; null while none was.</summary>
+    /// <summary>The reason why the host key was rejected; null if no key was rejected.</summary>
     public Exception? Refusal { get; private set; }
 
-    /// <summary>True when the host is to be asked for a certificate: a CA is known that may vouch for it.</summary>
+    /// <summary>Whether to request a host certificate, which is the case if known_hosts lists a CA for the host.</summary>
     public bool WantsCertificate => knownHosts.HasAuthority(target.KnownHostsName);
 
-    /// <summary>Judges a certificate, of which nothing is verified yet.</summary>
-    /// <returns>True when it counts once its signatures are verified; false when its plain key is to be judged.</returns>
+    /// <summary>Evaluates a host certificate before its signatures are verified.</summary>
+    /// <returns>True if the certificate is acceptable, provided that its signatures are valid; false to evaluate its plain key
+    /// instead.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
     public bool Counts(SshCertificate certificate)
     {
@@ -27,7 +30,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         {
             if (_accepted is not null)
             {
-                // As in OpenSSH the key stays accepted for the connection, also when the certificate expires meanwhile.
+                // As in OpenSSH, the key stays accepted for the whole connection, even if the certificate expires in the meantime.
                 return false;
             }
 
@@ -42,8 +45,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Why an attempt failed, as far as the host's key is the reason.</summary>
-    /// <param name="isUnverified">True when SSH.NET says that the host's key could not be verified.</param>
+    /// <summary>Returns the host key error that made a connection attempt fail; null if the host key was not the cause.</summary>
+    /// <param name="isUnverified">Whether SSH.NET reported that the host key could not be verified.</param>
     public Exception? Explain(bool isUnverified)
     {
         lock (_lock)
@@ -54,8 +57,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <param name="blob">The key in wire form, its signature of this exchange already verified.</param>
-    /// <returns>True to go on. Never throws.</returns>
+    /// <param name="blob">The host key in wire format. SSH.NET has already verified its signature of this key exchange.</param>
+    /// <returns>True to continue connecting. Never throws.</returns>
     public bool Accept(byte[] blob)
     {
         lock (_lock)
@@ -84,7 +87,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Refuses everything from now on: nobody waits for this connection any more.</summary>
+    /// <summary>Rejects every key from now on, because the connection attempt has been abandoned.</summary>
     public void Close()
     {
         lock (_lock)
@@ -97,7 +100,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
-            // SSH.NET has verified it.
+            // SSH.NET has verified the certificate's signatures.
             return;
         }
 
@@ -110,13 +113,13 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
-            // A host whose CA is trusted and whose certificate is bad is no new host.
+            // A host with an invalid certificate from a trusted CA is not a new host, so AcceptNew does not apply.
             if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);
             }
 
-            // As in OpenSSH a name that known_hosts could not hold as a name is not recorded, and so not accepted.
+            // As in OpenSSH, a name that known_hosts cannot store literally is not recorded, so its key is not accepted.
             string file = target.KnownHostsFiles is [var first, ..] && target.KnownHostsName.IsRecordable ? first : throw Unknown(key);
             verdict = KnownHostsStore.Append(file, target.KnownHostsName, key, target.HashKnownHosts);
         }

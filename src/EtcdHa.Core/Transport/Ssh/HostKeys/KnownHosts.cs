@@ -1,27 +1,28 @@
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>What known_hosts says of a key that a host presented.</summary>
+/// <summary>The result of looking up a presented host key in known_hosts.</summary>
 internal enum HostKeyStatus
 {
     Trusted,
     Unknown,
 
-    /// <summary>Only other keys are listed for the host, of whatever type.</summary>
+    /// <summary>known_hosts lists only other keys for the host, of any key type.</summary>
     Changed,
     Revoked,
 }
 
-/// <summary>A verdict and the line it rests on.</summary>
-/// <param name="Entry">The line that vouches, differs or revokes; null when the host is unknown.</param>
+/// <summary>The status of a host key, and the known_hosts line that determined the status.</summary>
+/// <param name="Entry">The line that trusts, contradicts or revokes the key; null if the host is unknown.</param>
 internal sealed record HostKeyVerdict(HostKeyStatus Status, KnownHostsEntry? Entry);
 
-/// <summary>All known_hosts files together, asked as OpenSSH asks them: one list, revocations weigh most.</summary>
+/// <summary>All known_hosts files, searched as in OpenSSH: the files form one list, and revocations take precedence.</summary>
 internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 {
     /// <summary>
-    /// Judges a host's plain key. OpenSSH's rule (hostfile.c, check_hostkeys_by_key_or_type): the same key is trusted; any other plain key
-    /// for the host, also of another type, makes it changed; a revoked key is refused in every case. A host on another port than 22 that
-    /// has no entry of its own is looked up without its port, and only an equal key counts there (sshconnect.c, check_host_key).
+    /// Checks a host's plain key with OpenSSH's rule (hostfile.c, check_hostkeys_by_key_or_type). An identical key is trusted. Otherwise,
+    /// any other plain key for the host, even of another type, means that the key has changed. A revoked key is always rejected. A host on
+    /// a port other than 22 that has no entry is also looked up without its port, and only an identical key matches in that lookup
+    /// (sshconnect.c, check_host_key).
     /// </summary>
     public HostKeyVerdict Check(KnownHostsName name, SshHostKey key)
     {
@@ -35,19 +36,24 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
         return withoutPort.Status is HostKeyStatus.Trusted or HostKeyStatus.Revoked ? withoutPort : verdict;
     }
 
-    /// <summary>Judges a certificate's CA: trusted by an <c>@cert-authority</c> line, revoked when it or the certified key is.</summary>
+    /// <summary>
+    /// Checks the CA of a certificate. The result is Trusted if an <c>@cert-authority</c> line lists the CA, and Revoked if the CA or the
+    /// certified key is revoked.
+    /// </summary>
     public HostKeyVerdict CheckAuthority(KnownHostsName name, SshCertificate certificate)
     {
         HostKeyVerdict verdict = CheckAuthority(name.Text, certificate);
         return verdict.Status == HostKeyStatus.Unknown && name.WithoutPort is { } plain ? CheckAuthority(plain, certificate) : verdict;
     }
 
-    /// <summary>Tells whether a CA is known that may vouch for a host: only then it is asked for a certificate.</summary>
+    /// <summary>Whether known_hosts lists a CA for a host. A certificate is requested only from such hosts.</summary>
     public bool HasAuthority(KnownHostsName name) => Files.SelectMany(file => file.Entries).Any(entry =>
         entry.Marker == KnownHostsMarker.CertificateAuthority
         && (entry.Matches(name.Text) || (name.WithoutPort is { } plain && entry.Matches(plain))));
 
-    /// <summary>The types of the plain keys known for a host; negotiation prefers them, so that a known key is presented.</summary>
+    /// <summary>
+    /// Returns the types of a host's known plain keys. Algorithm negotiation prefers these types, so that the host presents a known key.
+    /// </summary>
     public IReadOnlySet<string> KnownTypes(KnownHostsName name)
     {
         HashSet<string> types = TypesOf(name.Text);
@@ -70,7 +76,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
             return new HostKeyVerdict(HostKeyStatus.Trusted, same);
         }
 
-        // A line of the same type is the one to look at; else any.
+        // Report a line with the same key type if there is one; otherwise any line for the host.
         KnownHostsEntry? other = plain.Find(entry => entry.Key.Type == key.Type) ?? plain.FirstOrDefault();
         return new HostKeyVerdict(other is null ? HostKeyStatus.Unknown : HostKeyStatus.Changed, other);
     }

@@ -4,27 +4,27 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>What the marker of a known_hosts line says about its key.</summary>
+/// <summary>The optional marker at the start of a known_hosts line.</summary>
 internal enum KnownHostsMarker
 {
     None,
 
-    /// <summary><c>@cert-authority</c>: the key signs host certificates; it is no host's own.</summary>
+    /// <summary><c>@cert-authority</c>: the key is a CA that signs host certificates, not a host key.</summary>
     CertificateAuthority,
 
     /// <summary><c>@revoked</c>: the key must never be accepted.</summary>
     Revoked,
 }
 
-/// <summary>One line of a known_hosts file: for which hosts, which key, and what it means.</summary>
-/// <param name="Line">The line, from 1.</param>
+/// <summary>One line of a known_hosts file: the marker, the hosts and the key.</summary>
+/// <param name="Line">The line number, starting at 1.</param>
 /// <param name="Hosts">The host field as written: patterns joined by commas, or one hashed name.</param>
 internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker Marker, string Hosts, SshHostKey Key)
 {
-    // OpenSSH's one hash form: HMAC-SHA1 of the name, the salt as key.
+    // OpenSSH's only format for hashed names: HMAC-SHA1 of the name, with the salt as the key.
     private const string HashPrefix = "|1|";
 
-    // OpenSSH's buffer for one pattern (match.c, match_pattern_list): a list with a longer one matches nothing.
+    // The size of OpenSSH's pattern buffer (match.c, match_pattern_list). A list that contains a longer pattern matches nothing.
     private const int MaximumPatternLength = 1022;
 
     private static readonly char[] Blank = [' ', '\t'];
@@ -32,8 +32,8 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
     public string Place => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{Path}:{Line}");
 
     /// <summary>Parses one line as OpenSSH does (hostfile.c, hostkeys_foreach_file).</summary>
-    /// <param name="line">The line without its LF, a character for each byte. What follows a NUL does not count.</param>
-    /// <returns>The entry; null for a comment, an empty line and a line OpenSSH ignores as malformed.</returns>
+    /// <param name="line">The line without its LF, with one character per byte. Text after a NUL is ignored.</param>
+    /// <returns>The entry; null for a comment, an empty line, or a line that OpenSSH ignores as malformed.</returns>
     public static KnownHostsEntry? Parse(string path, int number, string line)
     {
         int end = line.IndexOf('\0', StringComparison.Ordinal);
@@ -49,12 +49,12 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    /// <returns>The name, or the hash of it with a new salt.</returns>
+    /// <returns>The host name, or its hash with a new salt.</returns>
     public static string HostField(KnownHostsName name, bool hashed) =>
         hashed ? Hash(name.Text, RandomNumberGenerator.GetBytes(HMACSHA1.HashSizeInBytes)) : name.Text;
 
-    /// <param name="name">The name in lower case as known_hosts writes it, <c>[host]:port</c> when the port is not 22.</param>
-    /// <returns>True when a pattern matches and no negated one does, or the hash is the name's.</returns>
+    /// <param name="name">The host name in known_hosts format: lower case, and <c>[host]:port</c> if the port is not 22.</param>
+    /// <returns>True if a pattern matches and no negated pattern matches, or if the hash matches the name.</returns>
     public bool Matches(string name)
     {
         if (Hosts.StartsWith('|'))
@@ -67,7 +67,7 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             && SshPattern.MatchesAny(patterns, name);
     }
 
-    // One marker at most. As in OpenSSH it ends at the line's first space, and at a tab only in a line without a space.
+    // A line has at most one marker. As in OpenSSH, the marker ends at the first space, or at the first tab if the line has no space.
     private static KnownHostsMarker? ReadMarker(ref string text)
     {
         if (text[0] != '@')
@@ -85,8 +85,8 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // A certificate that is revoked stands for the key in it. One that is listed otherwise is no plain key's equal, so it makes one look
-    // changed.
+    // A revoked certificate revokes the key inside it. Any other listed certificate equals no plain key, so the host's plain key is
+    // reported as changed.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type
@@ -105,7 +105,7 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
 
     private static string Hash(string name, byte[] salt)
     {
-#pragma warning disable CA5350 // The file format is HMAC-SHA1; it hides names, it authenticates nothing.
+#pragma warning disable CA5350 // The file format requires HMAC-SHA1. The hash only hides names and authenticates nothing.
         byte[] hash = HMACSHA1.HashData(salt, Encoding.Latin1.GetBytes(name));
 #pragma warning restore CA5350
         return $"{HashPrefix}{Convert.ToBase64String(salt)}|{Convert.ToBase64String(hash)}";

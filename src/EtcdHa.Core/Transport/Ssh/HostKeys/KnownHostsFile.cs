@@ -1,14 +1,17 @@
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>One known_hosts file, parsed (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). Lines OpenSSH would ignore are ignored.</summary>
+/// <summary>A parsed known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). Lines that OpenSSH would ignore are skipped.</summary>
 internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry> Entries)
 {
-    /// <param name="text">Its text, a character for each byte; LF or CRLF.</param>
+    /// <param name="text">The file's text, with one character per byte. Lines end with LF or CRLF.</param>
     public static KnownHostsFile Parse(string path, string text) =>
         new(path, [.. Lines(text).Select((line, index) => KnownHostsEntry.Parse(path, index + 1, line)).OfType<KnownHostsEntry>()]);
 
-    /// <summary>Parses RevokedHostKeys (ssh_config(5)), one key a line. While a line is unreadable OpenSSH accepts no host key.</summary>
-    /// <param name="badLine">The first line, from 1, that is neither a key nor a comment nor empty; 0 when there is none.</param>
+    /// <summary>
+    /// Parses a RevokedHostKeys file (ssh_config(5)), which has one key per line. If any line is invalid, OpenSSH accepts no host key.
+    /// </summary>
+    /// <param name="badLine">The number, starting at 1, of the first line that is not a key, a comment or empty; 0 if all lines are
+    /// valid.</param>
     public static KnownHostsFile ParseRevoked(string path, string text, out int badLine)
     {
         badLine = 0;
@@ -36,7 +39,7 @@ internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry
         return new KnownHostsFile(path, entries);
     }
 
-    // One at a time: the lines of a long file are not all kept.
+    // Yields the lines one at a time, so that the lines of a large file are not all in memory at once.
     private static IEnumerable<string> Lines(string text)
     {
         for (int start = 0; start < text.Length;)

@@ -5,17 +5,17 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// A host's name as known_hosts writes it. known_hosts is bytes to OpenSSH, so the name is its UTF-8 with a character for each byte: a
-/// <c>?</c> matches one byte, and nothing that is not ASCII has upper or lower case.
+/// A host name in known_hosts format. OpenSSH treats known_hosts as bytes, so the name is stored as UTF-8 with one character per byte. A
+/// <c>?</c> therefore matches one byte, and only ASCII letters are case-insensitive.
 /// </summary>
-/// <param name="Text">In lower case; <c>[host]:port</c> when the port is not 22.</param>
-/// <param name="WithoutPort">The name to look up when nothing is known of the first; null when there is none.</param>
+/// <param name="Text">The name in lower case; <c>[host]:port</c> if the port is not 22.</param>
+/// <param name="WithoutPort">The fallback name to look up if <paramref name="Text"/> has no entry; null if there is no fallback.</param>
 internal sealed record KnownHostsName(string Text, string? WithoutPort)
 {
-    // What OpenSSH does not write into known_hosts (sshconnect.c, check_host_key): it would read it back as something else.
+    // Characters that OpenSSH refuses to write into known_hosts (sshconnect.c, check_host_key), because they have a special meaning there.
     private static readonly SearchValues<char> Unrecordable = SearchValues.Create("@?*#[]|'\"\\, \t\r\n\0!");
 
-    /// <summary>True when a line with the name would be read back as this name.</summary>
+    /// <summary>Whether the name can be written to known_hosts and read back unchanged.</summary>
     public bool IsRecordable => !(WithoutPort ?? Text).AsSpan().ContainsAny(Unrecordable);
 
     public static KnownHostsName Of(string host, int port)
@@ -26,10 +26,10 @@ internal sealed record KnownHostsName(string Text, string? WithoutPort)
             : new KnownHostsName(string.Create(CultureInfo.InvariantCulture, $"[{name}]:{port}"), name);
     }
 
-    /// <summary>Names a host by its HostKeyAlias, which has no port.</summary>
+    /// <summary>Creates the name from a HostKeyAlias, which has no port.</summary>
     public static KnownHostsName OfAlias(string alias) => new(Bytes(alias), null);
 
-    /// <summary>Lower case as OpenSSH has it: ASCII only.</summary>
+    /// <summary>Converts only ASCII letters to lower case, as OpenSSH does.</summary>
     public static string ToLower(string text) => string.Create(text.Length, text, static (lower, from) =>
     {
         for (int i = 0; i < from.Length; i++)

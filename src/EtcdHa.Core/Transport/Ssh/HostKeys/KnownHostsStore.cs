@@ -3,10 +3,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>Reads known_hosts files from disk and adds a new host's key to one.</summary>
+/// <summary>Reads known_hosts files from disk, and appends the keys of new hosts.</summary>
 internal static class KnownHostsStore
 {
-    /// <summary>The longest file that is read, in bytes: some 150 000 hosts.</summary>
+    /// <summary>The maximum file size in bytes, enough for about 150,000 hosts.</summary>
     public const int MaximumLength = 16 << 20;
 
     private const string KrlMagic = "SSHKRL\n\0";
@@ -15,14 +15,15 @@ internal static class KnownHostsStore
     private const int LockAttempts = 200;
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(25);
 
-    // A file somebody else holds: EAGAIN on Linux and on macOS, ERROR_SHARING_VIOLATION on Windows.
+    // The error codes for a file that another process has locked: EAGAIN on Linux and on macOS, ERROR_SHARING_VIOLATION on Windows.
     private static readonly int[] TakenErrors = [11, 35, 32];
 
-    /// <summary>Reads what a target's host key is judged by: known_hosts, unless a fingerprint is pinned, and the revoked keys.</summary>
-    /// <exception cref="EtcdSshHostKeyException">
-    /// <c>SshKnownHostsUnreadable</c>: a file is there and cannot be read, or is longer than 16 MiB; it might revoke a key, so it is not
-    /// passed over. <c>SshRevokedKeysUnusable</c>: a list of revoked keys is not there, or is none.
-    /// </exception>
+    /// <summary>
+    /// Loads the files for verifying a target's host key: the revoked keys, and known_hosts unless a fingerprint is pinned.
+    /// </summary>
+    /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnreadable</c>: a file exists but cannot be read or exceeds 16 MiB. The
+    /// file is not skipped, because it might revoke a key. <c>SshRevokedKeysUnusable</c>: a list of revoked keys is missing or
+    /// invalid.</exception>
     public static KnownHosts Load(ResolvedSshTarget target) => new(
     [
         .. target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? [] : target.KnownHostsFiles.Select(LoadKnown).OfType<KnownHostsFile>(),
@@ -30,12 +31,12 @@ internal static class KnownHostsStore
     ]);
 
     /// <summary>
-    /// Adds a host's key to the end of a file, under an exclusive lock and in one write. Another writer may have been faster: the file is
-    /// read again under the lock, and what it then says of the key is returned. ssh takes no lock; a line it adds in the same instant as
-    /// the write is the one thing this cannot see.
+    /// Appends a host key to a file in one write, under an exclusive lock. The file is read again under the lock, in case another writer
+    /// has already added a key for the host. ssh takes no lock, so a line that ssh adds at the same moment is not detected.
     /// </summary>
-    /// <param name="path">The file, or a link to it; it and its folder are made, 0600 and 0700, when they are not there.</param>
-    /// <returns>Trusted when the key is in the file now; else what another writer put there.</returns>
+    /// <param name="path">The file, or a link to the file. A missing file is created with mode 0600, and a missing folder with
+    /// 0700.</param>
+    /// <returns>Trusted if the key is now in the file; otherwise the verdict from the line that another writer added.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnwritable</c>: the key could not be recorded.</exception>
     public static HostKeyVerdict Append(string path, KnownHostsName name, SshHostKey key, bool hashed = false)
     {
@@ -55,7 +56,7 @@ internal static class KnownHostsStore
             string hosts = KnownHostsEntry.HostField(name, hashed);
             if (stream.CanSeek)
             {
-                // Not so /dev/null, in which some forget every key.
+                // /dev/null, which some users configure to discard all host keys, is not seekable.
                 stream.Seek(0, SeekOrigin.End);
             }
 
@@ -74,7 +75,7 @@ internal static class KnownHostsStore
     {
         try
         {
-            // OpenSSH sees no key in UTF-16 either, and whoever wrote it so would be told to add what is there.
+            // OpenSSH cannot read UTF-16 either. Without this check, the user would be advised to add a key that is already in the file.
             string text = ReadFile(path);
             return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
                 ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsWide, path) { Subject = path }
@@ -97,8 +98,8 @@ internal static class KnownHostsStore
             string text = ReadFile(path);
             KnownHostsFile file = KnownHostsFile.ParseRevoked(path, text, out int badLine);
             return text.StartsWith(KrlMagic, StringComparison.Ordinal)
-                ? throw Unusable(null, "it is a key revocation list (KRL) of 'ssh-keygen -k'")
-                : badLine > 0 ? throw Unusable(null, FormattableString.Invariant($"line {badLine} is no public key"))
+                ? throw Unusable(null, "the file is a key revocation list (KRL) from 'ssh-keygen -k'")
+                : badLine > 0 ? throw Unusable(null, FormattableString.Invariant($"line {badLine} is not a public key"))
                 : file;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -112,17 +113,17 @@ internal static class KnownHostsStore
 
     private static string ReadFile(string path)
     {
-        // However it is shared, it cannot be opened while another connection adds its key.
+        // Wait for the lock: regardless of the share mode, the file cannot be opened while another connection appends its key.
         using FileStream stream = OpenWhenFree(path, new() { Share = FileShare.ReadWrite | FileShare.Delete });
         return ReadText(stream, path);
     }
 
-    // A character for each byte, as OpenSSH reads it: what is not UTF-8 stays what it is.
+    // Like OpenSSH, read one character per byte, so that bytes that are not valid UTF-8 are preserved.
     private static string ReadText(FileStream stream, string path)
     {
         using StreamReader reader = new(stream, Encoding.Latin1, false, -1, leaveOpen: true);
         return BoundedText.Read(reader, MaximumLength)
-            ?? throw new IOException(FormattableString.Invariant($"'{path}' is longer than {MaximumLength >> 20} MiB."));
+            ?? throw new IOException(FormattableString.Invariant($"'{path}' is larger than {MaximumLength >> 20} MiB."));
     }
 
     private static void CreateFolder(string? folder)
@@ -144,8 +145,8 @@ internal static class KnownHostsStore
         return OpenWhenFree(path, options);
     }
 
-    // FileShare.None is an advisory lock on Unix and a mandatory one on Windows: it holds between threads and processes,
-    // and a taken one fails at once instead of waiting.
+    // FileShare.None is an advisory lock on Unix and a mandatory lock on Windows, and works across threads and processes. Opening a locked
+    // file fails immediately instead of waiting, so retry.
     private static FileStream OpenWhenFree(string path, FileStreamOptions options)
     {
         for (int attempt = 1; ; attempt++)

@@ -4,20 +4,21 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>Whom an OpenSSH certificate is for.</summary>
+/// <summary>The type of an OpenSSH certificate: user or host.</summary>
 internal enum SshCertificateKind : uint
 {
     User = 1,
     Host = 2,
 }
 
-/// <summary>An OpenSSH certificate (PROTOCOL.certkeys), read and not verified. Its texts have a character for each byte.</summary>
-/// <param name="Key">The key it certifies, plain.</param>
-/// <param name="Principals">User or host names it is valid for.</param>
-/// <param name="ValidAfter">The first second it is valid, since 1970.</param>
-/// <param name="ValidBefore">The first second it is no longer valid; the largest number: for ever.</param>
-/// <param name="CriticalOptions">Names of the options that whoever does not know them must refuse.</param>
-/// <param name="Blob">The whole certificate in wire form.</param>
+/// <summary>A parsed but unverified OpenSSH certificate (PROTOCOL.certkeys). Its strings have one character per byte.</summary>
+/// <param name="Key">The certified plain key.</param>
+/// <param name="Principals">The user or host names that the certificate is valid for.</param>
+/// <param name="ValidAfter">The first second of validity, in Unix time.</param>
+/// <param name="ValidBefore">The first second after the validity period, in Unix time. The maximum value means no expiry.</param>
+/// <param name="CriticalOptions">The names of the critical options. A verifier must reject a certificate with an unknown critical
+/// option.</param>
+/// <param name="Blob">The complete certificate in wire format.</param>
 internal sealed record SshCertificate(
     string Type,
     SshHostKey Key,
@@ -32,13 +33,13 @@ internal sealed record SshCertificate(
     string SignatureAlgorithm,
     ReadOnlyMemory<byte> Blob)
 {
-    // The longest SSH packet; OpenSSH's limit of principals (SSHKEY_CERT_MAX_PRINCIPALS).
+    // The maximum size of an SSH packet, and OpenSSH's limit on principals (SSHKEY_CERT_MAX_PRINCIPALS).
     private const int MaximumLength = 1 << 18;
     private const int MaximumPrincipals = 256;
 
     public static bool IsCertificate(string type) => type.EndsWith(SshAlgorithms.CertificateSuffix, StringComparison.Ordinal);
 
-    /// <returns>The certificate; null when the bytes are none, whole and with nothing behind it.</returns>
+    /// <returns>The certificate; null unless the bytes are exactly one complete certificate.</returns>
     public static SshCertificate? FromBlob(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);
@@ -65,16 +66,16 @@ internal sealed record SshCertificate(
                     SshHostKey.FromBlob(ca)!, algorithm, blob.ToArray());
     }
 
-    /// <summary>Tells where a time lies.</summary>
-    /// <returns>Negative: before it is valid; zero: within; positive: after its end.</returns>
+    /// <summary>Compares a time with the certificate's validity period.</summary>
+    /// <returns>Negative if the certificate is not yet valid, zero if it is valid, positive if it has expired.</returns>
     public int CompareTo(DateTimeOffset now)
     {
         ulong seconds = (ulong)Math.Max(0, now.ToUnixTimeSeconds());
         return seconds < ValidAfter ? -1 : seconds >= ValidBefore ? 1 : 0;
     }
 
-    /// <param name="seconds">Since 1970.</param>
-    /// <returns>Null when it is beyond every date.</returns>
+    /// <param name="seconds">A Unix time.</param>
+    /// <returns>The date; null if the value exceeds the range of <see cref="DateTimeOffset"/>.</returns>
     public static DateTimeOffset? DateOf(ulong seconds) =>
         seconds <= (ulong)DateTimeOffset.MaxValue.ToUnixTimeSeconds() ? DateTimeOffset.FromUnixTimeSeconds((long)seconds) : null;
 
@@ -88,7 +89,7 @@ internal sealed record SshCertificate(
         return SshKeyForm.ReadFields(ref reader, plainType) ? SshHostKey.FromBlob([.. type, .. blob[start..reader.Position]]) : null;
     }
 
-    // Strings one after the other; with values every second one is a value.
+    // Reads a sequence of strings. If withValues is true, names and values alternate, and the values are skipped.
     private static List<string>? ReadNames(ReadOnlySpan<byte> list, bool withValues)
     {
         SshWireReader reader = new(list);

@@ -3,7 +3,7 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>A public host key in SSH wire form (RFC 4253, 6.6). Two keys are the same when their blobs are.</summary>
+/// <summary>A public host key in SSH wire format (RFC 4253, 6.6). Two keys are equal if their blobs are equal.</summary>
 internal sealed class SshHostKey : IEquatable<SshHostKey>
 {
     private const string FingerprintPrefix = "SHA256:";
@@ -12,25 +12,25 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
 
     private SshHostKey(string type, byte[] blob) => (Type, _blob) = (type, blob);
 
-    /// <summary>The key's type, such as <c>ssh-ed25519</c>; <c>ssh-rsa</c> whatever hash signs.</summary>
+    /// <summary>The key type, such as <c>ssh-ed25519</c>. An RSA key is <c>ssh-rsa</c> regardless of the signature hash.</summary>
     public string Type { get; }
 
     public ReadOnlyMemory<byte> Blob => _blob;
 
-    /// <summary><c>SHA256:…</c> as <c>ssh-keygen -lf</c> prints it: base64 without padding.</summary>
+    /// <summary>The fingerprint as <c>ssh-keygen -lf</c> prints it: <c>SHA256:</c> followed by base64 without padding.</summary>
     public string Fingerprint => FingerprintPrefix + Convert.ToBase64String(SHA256.HashData(_blob)).TrimEnd('=');
 
-    /// <returns>The key; null when the blob does not begin with a type's name.</returns>
+    /// <returns>The key; null if the blob does not begin with a key type name.</returns>
     public static SshHostKey? FromBlob(ReadOnlySpan<byte> blob) =>
         new SshWireReader(blob).TryReadText(out string type) && type.Length is > 0 and <= 64
             && !type.AsSpan().ContainsAnyExceptInRange('!', '~')
             ? new SshHostKey(type, blob.ToArray())
             : null;
 
-    /// <summary>Reads the two fields of a known_hosts line.</summary>
-    /// <param name="type">The type as written; OpenSSH also takes the name of an RSA signature for <c>ssh-rsa</c>.</param>
-    /// <param name="base64">The blob in base64, padded; white space in it, such as the CR of a CRLF, is skipped.</param>
-    /// <returns>The key; null when the text is not base64, or the blob is damaged or of another type.</returns>
+    /// <summary>Parses the key type and key fields of a known_hosts line.</summary>
+    /// <param name="type">The key type field. As in OpenSSH, the name of an RSA signature algorithm is accepted for <c>ssh-rsa</c>.</param>
+    /// <param name="base64">The blob in padded base64. Whitespace, such as the CR of a CRLF, is ignored.</param>
+    /// <returns>The key; null if the text is not base64, or the blob is corrupt or has another key type.</returns>
     public static SshHostKey? FromText(string type, string base64) =>
         BlobOf(base64) is { } blob
         && FromBlob(blob) is { } key
@@ -39,21 +39,21 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
             ? key
             : null;
 
-    /// <param name="base64">The text, padded; white space in it is skipped.</param>
-    /// <returns>The bytes; null when it is no base64.</returns>
+    /// <param name="base64">Padded base64. Whitespace is ignored.</param>
+    /// <returns>The decoded bytes; null if the text is not valid base64.</returns>
     public static byte[]? BlobOf(string base64)
     {
         string digits = string.Concat(base64.Where(c => !IsWhiteSpace(c)));
         byte[] blob = new byte[digits.Length];
 
-        // Written back it must be the same text: .NET overlooks bits that belong to no byte, OpenSSH does not.
+        // Require an exact round trip: .NET ignores unused trailing bits in base64, but OpenSSH rejects them.
         return Convert.TryFromBase64String(digits, blob, out int length) && Convert.ToBase64String(blob, 0, length) == digits
             ? blob[..length]
             : null;
     }
 
-    /// <param name="text">What a user wrote: <c>SHA256:</c> and 43 base64 characters, padding allowed.</param>
-    /// <returns>The fingerprint; null when the text is none (MD5 fingerprints are not accepted).</returns>
+    /// <param name="text">The user's input: <c>SHA256:</c> and 43 base64 characters, with optional padding.</param>
+    /// <returns>The normalized fingerprint; null if the text is invalid. MD5 fingerprints are not accepted.</returns>
     public static string? NormalizeFingerprint(string? text)
     {
         string trimmed = (text ?? "").Trim();
@@ -84,6 +84,6 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
 
     public override string ToString() => $"{Type} {Convert.ToBase64String(_blob)}";
 
-    // C's isspace; base64 knows it.
+    // Matches C's isspace, which defines the whitespace that is allowed in base64.
     private static bool IsWhiteSpace(char c) => c is ' ' or (>= '\t' and <= '\r');
 }

@@ -6,7 +6,9 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>Shows the keys a host presents without logging in: each connection ends at the key, before any user name is sent.</summary>
+/// <summary>
+/// Fetches a host's SSH keys without logging in. Each connection ends once the key is received, before any user name is sent.
+/// </summary>
 internal static class SshHostKeyScanner
 {
     private static readonly string[][] Kinds =
@@ -16,10 +18,12 @@ internal static class SshHostKeyScanner
         ["rsa-sha2-512", "rsa-sha2-256"],
     ];
 
-    /// <summary>Asks a host for its keys and looks them up. known_hosts is read, never written, whatever the policy.</summary>
-    /// <param name="hops">Connects to jump hosts: they are logged in to, the host is not.</param>
-    /// <returns>At least one key: Ed25519, ECDSA, RSA, as far as the host has them; then its certificate, if it has one.</returns>
-    /// <exception cref="EtcdSshException">The host cannot be reached, or has no such key; or known_hosts cannot be read.</exception>
+    /// <summary>
+    /// Fetches a host's keys and looks them up in known_hosts. known_hosts is never written, regardless of the host key policy.
+    /// </summary>
+    /// <param name="hops">Connects to jump hosts. The scan logs in to the jump hosts, but not to the target.</param>
+    /// <returns>At least one key: the host's Ed25519, ECDSA and RSA keys, followed by its certificate if it has one.</returns>
+    /// <exception cref="EtcdSshException">The host cannot be reached or has no supported key, or known_hosts cannot be read.</exception>
     public static async Task<IReadOnlyList<EtcdSshHostKey>> ScanAsync(
         ResolvedSshTarget target, ISshConnector hops, CancellationToken cancellationToken)
     {
@@ -29,8 +33,9 @@ internal static class SshHostKeyScanner
         SortedDictionary<int, SshHostKey> keys = [];
         bool isVerified = true;
 
-        // A host presents one key a connection, and sshd holds connections without a login against who makes them (sshd_config(5),
-        // PerSourcePenalties). So each asks for every kind that is not there yet, and the first for a certificate, which holds a key, too.
+        // A host presents one key per connection, and sshd penalizes clients that disconnect without logging in (sshd_config(5),
+        // PerSourcePenalties). To minimize connections, each connection offers all key types that are still missing. The first also
+        // requests a certificate, which contains a key too.
         while (keys.Count < Kinds.Length)
         {
             bool asksForCertificate = keys.Count == 0 && isVerified;
@@ -70,7 +75,7 @@ internal static class SshHostKeyScanner
     {
         HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
 
-        // A key of a type that is not listed is new, even if one of another type is listed.
+        // A key of an unlisted type is reported as Unknown rather than Changed, even if known_hosts lists a key of another type.
         bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
         EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
             ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown
@@ -155,7 +160,7 @@ internal static class SshHostKeyScanner
                 throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
             }
 
-            // Refused as meant: the key is there, and so is its signature.
+            // The connection failed as intended, after the key and its signature were received.
         }
 
         SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;

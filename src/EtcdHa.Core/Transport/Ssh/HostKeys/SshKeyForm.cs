@@ -1,20 +1,20 @@
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// The fields of a public key, type by type. OpenSSH passes over a known_hosts line whose key is of an unknown type or damaged, so that it
-/// neither vouches for a host nor makes one look changed (sshkey.c, sshkey_read); this tells which those are.
+/// Validates the fields of a public key for each key type. OpenSSH skips a known_hosts line whose key is corrupt or has an unknown type, so
+/// such a line neither trusts a host nor marks its key as changed (sshkey.c, sshkey_read). This class identifies those keys.
 /// </summary>
 internal static class SshKeyForm
 {
     private const int Ed25519Length = 32;
 
-    // Of a modulus: OpenSSH's smallest (SSH_RSA_MINIMUM_MODULUS_SIZE) and largest (SSHBUF_MAX_BIGNUM).
+    // OpenSSH's minimum (SSH_RSA_MINIMUM_MODULUS_SIZE) and maximum (SSHBUF_MAX_BIGNUM) size of an RSA modulus.
     private const int MinimumRsaBits = 1024;
     private const int MaximumRsaBits = 16384;
 
     private delegate bool Fields(ref SshWireReader reader);
 
-    // sk-: keys in hardware tokens; hosts do not use them, certificate authorities may. DSA is gone from OpenSSH 10 on.
+    // The sk- types are hardware token keys, which CAs may use but hosts do not. DSA was removed in OpenSSH 10.
     private static readonly Dictionary<string, Fields> Types = new(StringComparer.Ordinal)
     {
         ["ssh-ed25519"] = Ed25519,
@@ -27,15 +27,15 @@ internal static class SshKeyForm
             (ref SshWireReader reader) => Ecdsa(ref reader, "nistp256", 32) && reader.TryReadString(out _),
     };
 
-    /// <returns>False when the type is unknown or is a certificate's, a field is missing or wrong, or something follows.</returns>
+    /// <returns>False if the type is unknown or a certificate type, a field is missing or invalid, or the blob has trailing data.</returns>
     public static bool IsPlainKey(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);
         return reader.TryReadText(out string type) && ReadFields(ref reader, type) && reader.AtEnd;
     }
 
-    /// <summary>Reads a key's fields, which follow its type, or in a certificate its nonce.</summary>
-    /// <returns>False when the type is unknown or a field is missing or wrong.</returns>
+    /// <summary>Reads the fields of a key. They follow the key type or, in a certificate, the nonce.</summary>
+    /// <returns>False if the type is unknown, or a field is missing or invalid.</returns>
     public static bool ReadFields(ref SshWireReader reader, string type) =>
         Types.TryGetValue(type, out Fields? read) && read(ref reader);
 
@@ -46,12 +46,12 @@ internal static class SshKeyForm
         reader.TryReadString(out ReadOnlySpan<byte> exponent) && Bits(exponent) is > 0 and <= MaximumRsaBits
         && reader.TryReadString(out ReadOnlySpan<byte> modulus) && Bits(modulus) is >= MinimumRsaBits and <= MaximumRsaBits;
 
-    // 4: the point follows uncompressed, its two coordinates one after the other (RFC 5656, 3.1).
+    // The first byte 4 marks an uncompressed point, which is followed by both coordinates (RFC 5656, 3.1).
     private static bool Ecdsa(ref SshWireReader reader, string curve, int coordinateLength) =>
         reader.TryReadText(out string name) && name == curve
         && reader.TryReadString(out ReadOnlySpan<byte> point) && point.Length == 1 + (2 * coordinateLength) && point[0] == 4;
 
-    // Of a positive number (RFC 4251, 5, mpint); 0 for a negative one, whose highest bit is set.
+    // Returns the bit length of a positive mpint (RFC 4251, 5), or 0 for a negative number, whose highest bit is set.
     private static int Bits(ReadOnlySpan<byte> number)
     {
         if (!number.IsEmpty && number[0] >= 0x80)

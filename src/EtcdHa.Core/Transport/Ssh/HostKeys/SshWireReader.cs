@@ -3,7 +3,9 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>Reads SSH's wire form (RFC 4251, 5) from front to back. Never throws: a method tells whether the bytes were there.</summary>
+/// <summary>
+/// A sequential reader for the SSH wire format (RFC 4251, 5). Never throws: each method returns false if too few bytes remain.
+/// </summary>
 internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
 {
     private readonly int _length = bytes.Length;
@@ -12,7 +14,7 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
     public readonly bool AtEnd => _rest.IsEmpty;
     public readonly int Position => _length - _rest.Length;
 
-    /// <summary>A string as it is written: four bytes of length, then the bytes themselves.</summary>
+    /// <summary>Encodes a string in wire format: a four-byte length followed by the bytes.</summary>
     public static byte[] Written(ReadOnlySpan<byte> text)
     {
         byte[] wire = new byte[sizeof(uint) + text.Length];
@@ -21,7 +23,7 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
         return wire;
     }
 
-    /// <summary>Reads a string as a text, a character for each byte.</summary>
+    /// <summary>Reads a wire-format string as text, with one character per byte.</summary>
     public bool TryReadText(out string text)
     {
         bool isRead = TryReadString(out ReadOnlySpan<byte> bytes);

@@ -3,10 +3,10 @@ using Renci.SshNet.Messages.Connection;
 
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
-/// <summary>What a channel is opened for: a TCP connection that the host makes (RFC 4254, 7.2).</summary>
+/// <summary>The request data for a direct-tcpip channel, which makes the host open a TCP connection (RFC 4254, 7.2).</summary>
 internal sealed class DirectTcpipInfo(string host, int port) : ChannelOpenInfo
 {
-    // Who asks is only for the host's log.
+    // The host uses the originator address only for logging.
     private static readonly byte[] Originator = "127.0.0.1"u8.ToArray();
 
     private readonly byte[] _host = Encoding.UTF8.GetBytes(host);

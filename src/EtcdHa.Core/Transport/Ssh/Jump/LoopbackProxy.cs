@@ -6,8 +6,8 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// A loopback port that lets one connection in: the one that tells a secret, in the words of an HTTP proxy (RFC 9110, 9.3.6), which SSH.NET
-/// can speak. SSH.NET connects to ports only; so it can be given a connection that is no port, and no other local user can take its place.
+/// A password-protected HTTP CONNECT proxy (RFC 9110, 9.3.6) on a loopback port that accepts a single connection. SSH.NET can connect only
+/// to TCP ports, so this proxy lets it use a forwarded stream. The password keeps other local users from taking the connection.
 /// </summary>
 internal sealed class LoopbackProxy : IDisposable
 {
@@ -30,14 +30,14 @@ internal sealed class LoopbackProxy : IDisposable
 
     public int Port { get; }
 
-    /// <summary>The proxy's password: new for every door, and used once.</summary>
+    /// <summary>The single-use password, which is random for every proxy.</summary>
     public string Password { get; } = Convert.ToHexString(RandomNumberGenerator.GetBytes(16));
 
-    /// <summary>Waits for who tells the secret. The port is closed from then on.</summary>
-    /// <exception cref="ObjectDisposedException">The door was closed before.</exception>
+    /// <summary>Waits for the client that sends the correct password. The port is then closed.</summary>
+    /// <exception cref="ObjectDisposedException">The proxy was disposed of before a client connected.</exception>
     public Task<Socket> AdmitAsync() => _admitted.Task;
 
-    /// <summary>Closes the port. A connection that was let in stays.</summary>
+    /// <summary>Closes the port. An accepted connection stays open.</summary>
     public void Dispose()
     {
         CloseListener();
@@ -49,13 +49,12 @@ internal sealed class LoopbackProxy : IDisposable
     {
         try
         {
-            // A process that is just being started holds a copy of the port until it is its own program: shut down, the copy listens no
-            // more either.
+            // A child process holds a copy of the listening socket between fork and exec. Shutdown stops that copy from listening too.
             _listener.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // Not every system shuts down what only listens; or it is closed already.
+            // Some systems do not support shutdown on a listening socket, or the socket is already closed.
         }
 
         _listener.Dispose();
@@ -72,7 +71,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The door is closed: somebody is being let in, or nobody is wanted any more.
+            // The listener was closed, because a client was accepted or the proxy was disposed of.
         }
     }
 
@@ -94,7 +93,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // Not let in.
+            // The client is rejected, and its socket is closed below.
         }
 
         socket.Dispose();
@@ -108,7 +107,7 @@ internal sealed class LoopbackProxy : IDisposable
             .Any(line => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(line), expected));
     }
 
-    // Whoever asks waits for the answer: nothing follows the request.
+    // The client waits for the response before sending more, so no data follows the request.
     private static async Task<byte[]> ReadRequestAsync(Socket socket, CancellationToken cancellationToken)
     {
         byte[] request = new byte[MaximumRequest];

@@ -2,8 +2,8 @@ using Renci.SshNet.Common;
 
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
-/// <summary>A host did not open a channel.</summary>
-/// <param name="reason">The reason as a number (RFC 4254, 5.1).</param>
+/// <summary>The host refused to open an SSH channel.</summary>
+/// <param name="reason">The reason code (RFC 4254, 5.1).</param>
 internal sealed class SshChannelRefusedException(uint reason, string description) : SshException(description)
 {
     public const uint Prohibited = 1;

@@ -7,7 +7,9 @@ using Renci.SshNet.Messages.Connection;
 
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
-/// <summary>A TCP connection that a host makes (RFC 4254, 7.2). At most one window is received ahead of who reads it.</summary>
+/// <summary>
+/// A TCP connection that is forwarded through an SSH host (RFC 4254, 7.2). At most one window of unread data is buffered.
+/// </summary>
 internal sealed class SshDirectChannel : Stream
 {
     private const int Window = 2 << 20;
@@ -43,10 +45,10 @@ internal sealed class SshDirectChannel : Stream
         session.ErrorOccured += OnDisconnected;
     }
 
-    /// <param name="number">The channel's number, not used by any other channel of the connection.</param>
-    /// <param name="host">Address or name to connect to, as the host sees it.</param>
-    /// <exception cref="SshChannelRefusedException">The host does not connect.</exception>
-    /// <exception cref="SshConnectionException">The host's connection broke.</exception>
+    /// <param name="number">The channel number, which must be unique within the SSH connection.</param>
+    /// <param name="host">The address or name to connect to, as seen from the SSH host.</param>
+    /// <exception cref="SshChannelRefusedException">The SSH host refused or failed to open the TCP connection.</exception>
+    /// <exception cref="SshConnectionException">The SSH connection was lost.</exception>
     public static async Task<SshDirectChannel> OpenAsync(
         Session session, uint number, string host, int port, CancellationToken cancellationToken)
     {
@@ -101,7 +103,10 @@ internal sealed class SshDirectChannel : Stream
         return length;
     }
 
-    /// <summary>Blocks while the host takes no more. What is written after it closed the channel goes nowhere: reading tells.</summary>
+    /// <summary>
+    /// Writes data, and blocks while the host's window is full. Data is discarded after the host has closed the channel; only a read
+    /// detects the close.
+    /// </summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
         for (int sent = 0, size; sent < count && (size = TakeWindow(count - sent)) > 0; sent += size)
@@ -112,7 +117,7 @@ internal sealed class SshDirectChannel : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // Who cancels may use the buffer again while it is still being sent.
+        // Copy the buffer: after a cancellation, the caller may reuse it while it is still being sent.
         byte[] bytes = buffer.ToArray();
         await Blocking.Run(() => Write(bytes, 0, bytes.Length)).WaitAsync(cancellationToken);
     }
@@ -159,7 +164,7 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    // The peer's answer to the opening may come after nobody waits for it any more: then the channel is closed at once.
+    // The open confirmation may arrive after the caller has given up. In that case, close the channel immediately.
     private void OnOpened(object? sender, MessageEventArgs<ChannelOpenConfirmationMessage> e)
     {
         if (e.Message.LocalChannelNumber != _number)
@@ -209,7 +214,7 @@ internal sealed class SshDirectChannel : Stream
 
         if (isWithinWindow)
         {
-            // The message's buffer is used again for the next one.
+            // Copy the data, because SSH.NET reuses the buffer for the next message.
             _received.Writer.TryWrite(e.Message.Data.AsSpan(e.Message.Offset, e.Message.Size).ToArray());
         }
         else
@@ -253,7 +258,7 @@ internal sealed class SshDirectChannel : Stream
         Forget();
     }
 
-    // Nothing more comes, and nothing more is sent. What was received is still there to read.
+    // Stops receiving and sending. Data that was already received can still be read.
     private void End()
     {
         _received.Writer.TryComplete();
@@ -301,7 +306,7 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    // Nothing may follow the closing message: a host ends the whole connection when something does.
+    // No message may follow the channel close message, because the host would end the whole connection.
     private void Send(Message message)
     {
         try
@@ -319,7 +324,7 @@ internal sealed class SshDirectChannel : Stream
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The connection broke: so did the channel.
+            // The connection was lost, so end the channel too.
             End();
         }
     }

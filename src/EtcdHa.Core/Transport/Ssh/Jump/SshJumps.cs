@@ -7,14 +7,16 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
-/// <summary>Finds the way to a host behind jump hosts, each a host like any other; one connection serves all behind it.</summary>
+/// <summary>
+/// Opens routes to hosts behind jump hosts. A jump host is connected like any other host, and all hosts behind it share that connection.
+/// </summary>
 internal sealed class SshJumps(ISshConnector hops)
 {
     private const int MaximumHeard = 1024;
     private static readonly TimeSpan HearingTime = TimeSpan.FromSeconds(3);
 
-    /// <returns>The way; the caller disposes it. Null when the host has no jump host.</returns>
-    /// <exception cref="EtcdSshException">As connecting to the last jump host throws it; or that one does not lead to the host.</exception>
+    /// <returns>The route, which the caller disposes of; null if the host has no jump host.</returns>
+    /// <exception cref="EtcdSshException">Connecting to the last jump host failed, or that jump host cannot reach the target.</exception>
     public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         if (target.JumpHosts.Count == 0)
@@ -42,10 +44,11 @@ internal sealed class SshJumps(ISshConnector hops)
     }
 
     /// <summary>
-    /// Hears what a host says that hung up before it said who it is: sshd's reason, or tcp wrappers' (RFC 4253, 4.2, allows text there).
-    /// SSH.NET reads past it, so the host is asked once more, without SSH. sshd does not count what it refuses like that.
+    /// Reads the reason why a host closed the connection before sending its SSH banner. sshd or TCP wrappers may send such text (RFC 4253,
+    /// 4.2). SSH.NET discards the text, so this method connects again with plain TCP. sshd does not penalize connections that it refuses at
+    /// this stage.
     /// </summary>
-    /// <returns>One line; "no message" when it says nothing, or is an SSH server this time.</returns>
+    /// <returns>One line; "no message" if the host sends nothing or now answers with an SSH banner.</returns>
     public async Task<string> HearAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -69,7 +72,7 @@ internal sealed class SshJumps(ISshConnector hops)
         }
         catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
         {
-            // What was heard until then is all there is to hear.
+            // Use the bytes that were received before the error.
             cancellationToken.ThrowIfCancellationRequested();
         }
 

@@ -6,17 +6,20 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
-/// <summary>A way to a host through its jump hosts, for one SSH connection: the last one's connection to it, and the door to it.</summary>
+/// <summary>
+/// The route of one SSH connection through jump hosts: a forwarded stream from the last jump host to the target, and the loopback proxy
+/// that connects SSH.NET to that stream.
+/// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
-    // A peer that closed may still be owed the last bytes; then nobody waits for it.
+    // After one side closes, the remaining bytes get this long to be sent.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     private readonly ISshTransport _hop;
     private readonly Stream _host;
     private readonly Task _carrying;
 
-    /// <param name="hop">The last jump host's connection; given back when the way is disposed.</param>
+    /// <param name="hop">The connection to the last jump host. It is released when the route is disposed of.</param>
     public SshRoute(ISshTransport hop, Stream host)
     {
         (_hop, _host) = (hop, host);
@@ -36,7 +39,7 @@ internal sealed class SshRoute : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>Closes the way and gives the jump host's connection back. Never throws.</summary>
+    /// <summary>Closes the route and releases the connection to the jump host. Never throws.</summary>
     public async ValueTask DisposeAsync()
     {
         Proxy.Dispose();
@@ -45,12 +48,12 @@ internal sealed class SshRoute : IAsyncDisposable
         await _hop.DisposeAsync();
     }
 
-    // Carries bytes both ways until one side ends, then closes both.
+    // Relays bytes in both directions until one side closes, then closes both sides.
     private async Task CarryAsync()
     {
         using NetworkStream client = new(await Proxy.AdmitAsync(), ownsSocket: true);
 
-        // On a thread of its own: sending blocks when the host takes no more.
+        // Send on a dedicated thread, because writing blocks while the host's window is full.
         Task sending = Blocking.Run(() => client.CopyTo(_host));
         await Task.WhenAny(sending, ReceiveAsync());
         await sending.WaitAsync(LingerTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -6,10 +6,12 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>An ssh-agent, one connection a question. Its answers are not trusted: length, number of keys and time are limited.</summary>
-/// <param name="path">The Unix socket, or a pipe of Windows such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
-/// <param name="listTime">How long it may take to list its keys; null: 5 seconds.</param>
-/// <param name="signTime">How long it may take to sign; null: 60 seconds, since an agent may ask its user to confirm.</param>
+/// <summary>
+/// An ssh-agent client that opens one connection per request. Responses are not trusted: their length, key count and duration are limited.
+/// </summary>
+/// <param name="path">The Unix socket, or a Windows named pipe such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
+/// <param name="listTime">The timeout for listing keys; null for 5 seconds.</param>
+/// <param name="signTime">The timeout for signing; null for 60 seconds, because an agent may prompt its user for confirmation.</param>
 internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan? signTime = null)
 {
     private const string PipePrefix = @"\\.\pipe\";
@@ -19,22 +21,24 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
 
     public string Path => path;
 
-    /// <summary>The name of a pipe of Windows.</summary>
-    /// <returns>The name within the pipes; null when the path is a socket's. Slashes count as backslashes, as for OpenSSH.</returns>
+    /// <summary>Extracts the name of a Windows named pipe from a path. As in OpenSSH, slashes are treated as backslashes.</summary>
+    /// <returns>The pipe name without its prefix; null if the path is a socket.</returns>
     public static string? PipeName(string path)
     {
         string backslashed = path.Replace('/', '\\');
         return backslashed.StartsWith(PipePrefix, StringComparison.OrdinalIgnoreCase) ? backslashed[PipePrefix.Length..] : null;
     }
 
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: no answer, or nonsense.</exception>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: the agent did not respond, or its response is
+    /// invalid.</exception>
     public Task<IReadOnlyList<SshAgentIdentity>> ListAsync(CancellationToken cancellationToken) =>
         QueryAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
 
     /// <param name="blob">The key or certificate, as the agent listed it.</param>
     /// <param name="algorithm">The signature's algorithm, such as <c>rsa-sha2-512</c>.</param>
-    /// <returns>The signature in wire form.</returns>
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: no answer, a refusal, or another signature.</exception>
+    /// <returns>The signature in wire format.</returns>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: the agent did not respond, refused to sign, or used
+    /// another algorithm.</exception>
     public Task<byte[]> SignAsync(ReadOnlyMemory<byte> blob, byte[] data, string algorithm, CancellationToken cancellationToken)
     {
         byte flags = algorithm switch { SshAlgorithms.RsaSha256 => 2, SshAlgorithms.RsaSha512 => 4, _ => 0 };
@@ -53,7 +57,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unavailable(null, FormattableString.Invariant($"it did not answer within {time.TotalSeconds} seconds"));
+            throw Unavailable(null, FormattableString.Invariant($"the agent did not respond within {time.TotalSeconds} seconds"));
         }
         catch (FormatException e)
         {
@@ -77,7 +81,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
             uint length = BinaryPrimitives.ReadUInt32BigEndian(header);
             if (length > SshAgentMessages.MaximumLength)
             {
-                throw new FormatException("its answer is none that an ssh-agent gives");
+                throw new FormatException("the response is not a valid ssh-agent message");
             }
 
             byte[] answer = new byte[length];

@@ -4,13 +4,15 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>The two questions an ssh-agent is asked, and its answers (draft-ietf-sshm-ssh-agent). Pure: bytes in, values out.</summary>
+/// <summary>
+/// Encodes the ssh-agent requests for listing keys and signing, and parses the responses (draft-ietf-sshm-ssh-agent). Performs no I/O.
+/// </summary>
 internal static class SshAgentMessages
 {
     /// <summary>The longest message either side may send, in bytes (ssh-agent.c, AGENT_MAX_LEN).</summary>
     public const int MaximumLength = 256 << 10;
 
-    /// <summary>How many keys of an agent are looked at (authfd.c, MAX_AGENT_IDENTITIES).</summary>
+    /// <summary>The maximum number of keys that an agent may list (authfd.c, MAX_AGENT_IDENTITIES).</summary>
     public const int MaximumIdentities = 2048;
 
     private const byte Failure = 5;
@@ -19,26 +21,27 @@ internal static class SshAgentMessages
     private const byte SignRequest = 13;
     private const byte SignResponse = 14;
 
-    // Comments are shown; a longer one is cut.
+    // Key comments appear in messages, so longer comments are truncated.
     private const int MaximumComment = 100;
 
-    /// <summary>The question which keys there are, without its length.</summary>
+    /// <summary>Builds the request that lists the agent's keys, without the length prefix.</summary>
     public static byte[] List() => [RequestIdentities];
 
-    /// <summary>The question for a signature, without its length.</summary>
-    /// <param name="flags">2: RSA with SHA-256; 4: with SHA-512; 0: the key type's own signature.</param>
+    /// <summary>Builds a signature request, without the length prefix.</summary>
+    /// <param name="flags">2 for RSA with SHA-256, 4 for RSA with SHA-512, 0 for the key type's default signature.</param>
     public static byte[] Sign(ReadOnlySpan<byte> blob, ReadOnlySpan<byte> data, byte flags) =>
         [SignRequest, .. SshWireReader.Written(blob), .. SshWireReader.Written(data), 0, 0, 0, flags];
 
-    /// <param name="answer">The answer, without its length.</param>
-    /// <returns>The keys; damaged ones and those of no readable type are left out.</returns>
-    /// <exception cref="FormatException">It is no such answer; the message says how, for use in an error.</exception>
+    /// <param name="answer">The response, without the length prefix.</param>
+    /// <returns>The keys. Corrupt keys and keys of unsupported types are omitted.</returns>
+    /// <exception cref="FormatException">The response is not a valid key list. The message describes the problem, for use in an
+    /// error.</exception>
     public static IReadOnlyList<SshAgentIdentity> Identities(ReadOnlySpan<byte> answer)
     {
         SshWireReader reader = new(Body(answer, IdentitiesAnswer));
         if (!reader.TryReadUInt32(out uint count) || count > MaximumIdentities)
         {
-            throw new FormatException($"it says it holds more than {MaximumIdentities} keys");
+            throw new FormatException($"the agent reports more than {MaximumIdentities} keys");
         }
 
         List<SshAgentIdentity> identities = [];
@@ -46,7 +49,7 @@ internal static class SshAgentMessages
         {
             if (!reader.TryReadString(out ReadOnlySpan<byte> blob) || !reader.TryReadString(out ReadOnlySpan<byte> comment))
             {
-                throw new FormatException("its list of keys is cut short");
+                throw new FormatException("the agent's key list is truncated");
             }
 
             if (SshHostKey.FromBlob(blob) is { } key)
@@ -62,37 +65,38 @@ internal static class SshAgentMessages
         return identities;
     }
 
-    /// <returns>The signature in wire form: algorithm and bytes.</returns>
-    /// <exception cref="FormatException">There is none, or it is another algorithm's; the message says so, for use in an error.</exception>
+    /// <returns>The signature in wire format: the algorithm name and the signature bytes.</returns>
+    /// <exception cref="FormatException">The response has no signature, or uses another algorithm. The message describes the problem, for
+    /// use in an error.</exception>
     public static byte[] Signature(ReadOnlySpan<byte> answer, string algorithm)
     {
         SshWireReader reader = new(Body(answer, SignResponse));
         if (!reader.TryReadString(out ReadOnlySpan<byte> signature))
         {
-            throw new FormatException("its signature is cut short");
+            throw new FormatException("the agent's signature is truncated");
         }
 
-        // An agent that knows no flags signs with SHA-1, and the host would count that against the key.
+        // An agent that ignores the flags signs with SHA-1, which the host would count as a failed attempt with this key.
         SshWireReader parts = new(signature);
         return parts.TryReadText(out string name) && name == algorithm
             ? signature.ToArray()
-            : throw new FormatException($"it does not sign with {algorithm}");
+            : throw new FormatException($"the agent does not sign with {algorithm}");
     }
 
     private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> answer, byte type) =>
-        answer.IsEmpty ? throw new FormatException("its answer is empty")
+        answer.IsEmpty ? throw new FormatException("the agent's response is empty")
         : answer[0] == type ? answer[1..]
-        : answer[0] == Failure ? throw new FormatException("it refuses")
-        : throw new FormatException("its answer is none that an ssh-agent gives");
+        : answer[0] == Failure ? throw new FormatException("the agent refused the request")
+        : throw new FormatException("the response is not a valid ssh-agent message");
 
-    // Whoever filled the agent chose it: one line, no control characters.
+    // A key comment is untrusted text, so reduce it to one line without control characters.
     private static string Comment(ReadOnlySpan<byte> bytes) =>
         SshErrors.Plain(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
 }
 
-/// <summary>A key in an agent.</summary>
+/// <summary>A key that an ssh-agent holds.</summary>
 /// <param name="Listed">The key or certificate as the agent lists it.</param>
-/// <param name="Certificate">The same when it is a certificate, else null.</param>
+/// <param name="Certificate">The parsed certificate if the listed entry is a certificate; otherwise null.</param>
 internal sealed record SshAgentIdentity(SshHostKey Listed, SshCertificate? Certificate, string Comment)
 {
     public SshHostKey Key => Certificate?.Key ?? Listed;

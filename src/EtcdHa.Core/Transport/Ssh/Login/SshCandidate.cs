@@ -3,23 +3,25 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>A key that a login may use.</summary>
-/// <param name="Certificate">The certificate that is offered in its place; null: the key itself.</param>
-/// <param name="Source">Where it comes from, for messages: a file, the agent, a certificate's file.</param>
+/// <param name="Certificate">The certificate to offer instead of the plain key; null to offer the plain key.</param>
+/// <param name="Source">The key's origin, for messages: a key file, the agent, or a certificate file.</param>
 internal sealed record SshCandidate(SshHostKey Key, SshCertificate? Certificate, SshSigner Signer, string Source)
 {
-    /// <summary>Source, type and fingerprint, as <c>ssh-add -l</c> and <c>ssh-keygen -l</c> show it.</summary>
+    /// <summary>The key's source, type and fingerprint, as <c>ssh-add -l</c> and <c>ssh-keygen -l</c> show them.</summary>
     public string Description => $"{Source} ({Key.Type} {Key.Fingerprint})";
 }
 
-/// <summary>Signs with a private key, wherever it is.</summary>
+/// <summary>Signs data with a private key from a file or an agent.</summary>
 internal abstract class SshSigner
 {
-    /// <returns>The signature in wire form.</returns>
-    /// <exception cref="SshSignerException">It cannot sign now.</exception>
+    /// <returns>The signature in wire format.</returns>
+    /// <exception cref="SshSignerException">The key needs a passphrase, or the agent failed to sign.</exception>
     public abstract byte[] Sign(SshCandidate candidate, byte[] data, string algorithm);
 }
 
-/// <summary>Signs with a key read from a file; an encrypted one is asked for once the host has accepted its public half.</summary>
+/// <summary>
+/// Signs with a key from a file. For an encrypted key, the user is prompted only after the host has accepted the public key.
+/// </summary>
 internal sealed class SshFileSigner(SshIdentityFile file) : SshSigner
 {
     public override byte[] Sign(SshCandidate candidate, byte[] data, string algorithm) =>
@@ -33,7 +35,7 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
     {
         try
         {
-            // SSH.NET asks on a thread of the attempt's own, and waits.
+            // Blocking is safe here, because SSH.NET calls this method on the connection attempt's dedicated thread.
             return agent.SignAsync(listed.Blob, data, algorithm, cancellationToken).GetAwaiter().GetResult();
         }
         catch (EtcdSshAuthenticationException e)
@@ -43,14 +45,14 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
     }
 }
 
-/// <summary>A key the host would take cannot sign: the attempt ends, and the next one knows better.</summary>
-/// <param name="reason">Why; null when it only takes a passphrase.</param>
+/// <summary>The host accepts a key, but the key cannot sign. The attempt ends, and the next attempt decrypts or skips the key.</summary>
+/// <param name="reason">The cause; null if the key only needs a passphrase.</param>
 internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenticationException? reason)
-    : Exception("A key cannot sign.", reason)
+    : Exception("The SSH key cannot sign the login request.", reason)
 {
     public SshCandidate Candidate => candidate;
     public EtcdSshAuthenticationException? Reason => reason;
 
-    /// <summary>The file whose passphrase is to be asked for; null when that would not help.</summary>
+    /// <summary>The key file that needs a passphrase; null if a passphrase would not help.</summary>
     public string? LockedFile { get; init; }
 }

@@ -4,7 +4,9 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>The keys a login offers, in OpenSSH's order: certificates, what files name, what else the agent holds.</summary>
+/// <summary>
+/// The keys that a login offers, in OpenSSH's order: certificates, then keys from identity files, then the agent's other keys.
+/// </summary>
 internal sealed class SshCandidates
 {
     private readonly List<SshCandidate> _candidates = [];
@@ -12,10 +14,10 @@ internal sealed class SshCandidates
 
     public IReadOnlyList<SshCandidate> Candidates => _candidates;
 
-    /// <summary>Why files and certificates are not among them.</summary>
+    /// <summary>The errors that explain why key files or certificates were skipped.</summary>
     public IReadOnlyList<EtcdSshAuthenticationException> Skipped => _skipped;
 
-    /// <param name="identitiesOnly">True: of the agent's keys only those that a file names.</param>
+    /// <param name="identitiesOnly">Whether to use only those agent keys that match an identity file or certificate.</param>
     public static SshCandidates Order(
         IReadOnlyList<SshIdentityFile> files,
         IReadOnlyList<(string Path, SshCertificate Certificate)> certificates,

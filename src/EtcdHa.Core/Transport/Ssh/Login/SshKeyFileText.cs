@@ -4,16 +4,16 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>What a key file is, told from its bytes without a passphrase. Pure.</summary>
+/// <summary>Identifies the format of a key file from its bytes, without a passphrase. Performs no I/O.</summary>
 internal static class SshKeyFileText
 {
     private const string OpenSshBegin = "-----BEGIN OPENSSH PRIVATE KEY-----";
 
-    // PROTOCOL.key; the NUL belongs to it.
+    // The magic string from OpenSSH's PROTOCOL.key, including the trailing NUL.
     private static ReadOnlySpan<byte> OpenSshMagic => "openssh-key-v1\0"u8;
 
-    /// <summary>Why a file cannot be a private key for this module.</summary>
-    /// <returns>The id of an error; null when it may be one.</returns>
+    /// <summary>Checks whether a file is in a format that EtcdHa cannot use as a private key.</summary>
+    /// <returns>The error ID; null if the file may be a supported private key.</returns>
     public static EtcdError? Refusal(ReadOnlySpan<byte> content)
     {
         string start = Encoding.ASCII.GetString(content[..Math.Min(content.Length, 128)]).TrimStart();
@@ -31,11 +31,11 @@ internal static class SshKeyFileText
             };
     }
 
-    /// <summary>Tells whether a file is an encrypted key in PKCS#8, which SSH.NET does not tell from a damaged one.</summary>
+    /// <summary>Whether a file is an encrypted PKCS#8 key, which SSH.NET cannot distinguish from a corrupt key.</summary>
     public static bool IsEncryptedPkcs8(ReadOnlySpan<byte> content) => content.IndexOf("-----BEGIN ENCRYPTED PRIVATE KEY-----"u8) >= 0;
 
-    /// <summary>The public key that a private key file of OpenSSH's format holds in the clear.</summary>
-    /// <returns>The key; null when the file is of another format, or damaged.</returns>
+    /// <summary>Reads the unencrypted public key from a private key file in OpenSSH format.</summary>
+    /// <returns>The public key; null if the file has another format or is corrupt.</returns>
     public static SshHostKey? OpenSshPublicKey(ReadOnlySpan<byte> content)
     {
         string text = Encoding.ASCII.GetString(content);
@@ -56,7 +56,7 @@ internal static class SshKeyFileText
                 return null;
             }
 
-            // Cipher, key derivation, its options; how many keys; the first public key.
+            // The fields are: cipher, key derivation function, its options, the number of keys, and the first public key.
             SshWireReader reader = new(bytes[OpenSshMagic.Length..]);
             return reader.TryReadString(out _) && reader.TryReadString(out _) && reader.TryReadString(out _)
                 && reader.TryReadUInt32(out uint count) && count == 1
@@ -70,8 +70,8 @@ internal static class SshKeyFileText
         }
     }
 
-    /// <summary>The key of a public key file, or of a certificate's, in OpenSSH's format: type, base64, comment.</summary>
-    /// <returns>The key or certificate in wire form; null when the file holds none.</returns>
+    /// <summary>Parses a public key file or certificate file in OpenSSH format: type, base64 and comment.</summary>
+    /// <returns>The key or certificate in wire format; null if the file contains neither.</returns>
     public static SshHostKey? PublicKey(ReadOnlySpan<byte> content)
     {
         int end = content.IndexOfAny((byte)'\r', (byte)'\n');

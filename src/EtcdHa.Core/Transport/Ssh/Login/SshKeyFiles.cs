@@ -15,7 +15,7 @@ internal static class SshKeyFiles
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Reads an identity file: what can be told of it without a passphrase.</summary>
+    /// <summary>Reads an identity file as far as possible without a passphrase.</summary>
     public static SshIdentityFile Read(string path)
     {
         SshHostKey? named = ReadPublicKey(path + ".pub");
@@ -42,13 +42,13 @@ internal static class SshKeyFiles
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                // The parser's own text is left out: it may quote the file.
+                // Omit the parser's error message, because it may quote the private key file.
                 return new SshIdentityFile(path, key) { Problem = Error(EtcdError.SshIdentityFileInvalid, path) };
             }
         });
     }
 
-    /// <returns>The key; with the problem <c>SshPassphraseWrong</c> when it does not open the file.</returns>
+    /// <returns>The decrypted key, or a file with the problem <c>SshPassphraseWrong</c> if decryption fails.</returns>
     public static SshIdentityFile Decrypt(string path, SecureString passphrase) => Open(path, null, content =>
     {
         try
@@ -57,7 +57,7 @@ internal static class SshKeyFiles
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // Some formats cannot tell a wrong passphrase from a damaged file.
+            // In some formats, a wrong passphrase is indistinguishable from a corrupt file.
             SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
             return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseWrong, path) };
         }
@@ -70,7 +70,7 @@ internal static class SshKeyFiles
             ? certificate
             : throw Error(EtcdError.SshCertificateInvalid, path);
 
-    // The content is zeroed again; where it cannot be had, that is the file's problem.
+    // Zeroes the file content after use. A read error is returned as the file's Problem instead of being thrown.
     private static SshIdentityFile Open(string path, SshHostKey? named, Func<byte[], SshIdentityFile> read)
     {
         byte[] content = [];
@@ -115,7 +115,7 @@ internal static class SshKeyFiles
             byte[] content = new byte[(int)Math.Min(stream.Length, MaximumLength)];
             stream.ReadExactly(content);
 
-            // As ssh does it, with the key in hand: a public key may be read by anyone.
+            // Like ssh, check the permissions on the open file. A public key is exempt, because anyone may read it.
             if (isPrivate && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & Others) != 0
                 && SshKeyFileText.PublicKey(content) is null)
             {

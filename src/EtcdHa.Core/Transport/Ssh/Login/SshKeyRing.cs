@@ -4,7 +4,9 @@ using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>The identity files of one command: each is read, and its passphrase asked for, once. No passphrase is kept.</summary>
+/// <summary>
+/// Caches the identity files of one command, so that each file is read and unlocked only once. Passphrases are not stored.
+/// </summary>
 internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 {
     // ssh_config(5), NumberOfPasswordPrompts.
@@ -12,7 +14,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();
 
-    /// <summary>Reads an identity file, and opens it when its passphrase was given.</summary>
+    /// <summary>Reads an identity file, and decrypts its key if a passphrase was given.</summary>
     public Task<SshIdentityFile> ReadAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file =>
         {
@@ -24,8 +26,8 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
                 : file);
         }, cancellationToken);
 
-    /// <summary>Opens an identity file with a passphrase the user is asked for. Who comes second gets what the first one got.</summary>
-    /// <returns>The file: it can sign, or has a problem: <c>SshPassphraseWrong</c>, <c>SshIdentityFileEncrypted</c>.</returns>
+    /// <summary>Prompts for a passphrase and decrypts an identity file. Later callers get the first caller's result.</summary>
+    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseWrong</c> or <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file => file is { CanSign: false, Problem: null }
             ? PromptAsync(file, cancellationToken)
@@ -77,7 +79,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 
     private sealed class Entry
     {
-        // No wait handle is ever taken of it, so there is nothing to dispose.
+        // The semaphore needs no disposal, because its wait handle is never used.
         public SemaphoreSlim Turn { get; } = new(1);
 
         public SshIdentityFile? File { get; set; }

@@ -4,10 +4,10 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>What one attempt may log in with, and what became of it. Disposing it zeroes the password.</summary>
+/// <summary>The credentials of one login attempt, and a record of which were tried. Disposing of the login zeroes the password.</summary>
 internal sealed class SshLogin : IDisposable
 {
-    // sshd_config(5), MaxAuthTries: 6. A password may need one of them.
+    // sshd allows 6 attempts by default (sshd_config(5), MaxAuthTries). One attempt is reserved for a password.
     private const int UsualTries = 5;
 
     private readonly PrivateKeyAuthenticationMethod? _publicKey;
@@ -27,17 +27,21 @@ internal sealed class SshLogin : IDisposable
             : [_nothing];
     }
 
-    /// <summary>SSH.NET's methods in order: keys, then the password. Before them it asks the host to let the user in without any, as ssh
-    /// does (RFC 4252, 5.2), and learns what the host offers.</summary>
+    /// <summary>
+    /// The authentication methods in order: keys, then the password. Like ssh, SSH.NET first tries the "none" method (RFC 4252, 5.2) to
+    /// learn which methods the host offers.
+    /// </summary>
     public AuthenticationMethod[] Methods { get; }
 
-    /// <summary>True: there is neither a key nor a password.</summary>
+    /// <summary>Whether the login has neither a key nor a password.</summary>
     public bool IsEmpty => _nothing is not null;
 
-    /// <summary>Why files and certificates were not used.</summary>
+    /// <summary>The errors that explain why key files or certificates were skipped.</summary>
     public IReadOnlyList<EtcdSshAuthenticationException> Skipped { get; }
 
-    /// <summary>What was sent to the host, in words; the last one is what a login that succeeded used.</summary>
+    /// <summary>
+    /// Descriptions of the credentials that were sent to the host. After a successful login, the last entry is the accepted credential.
+    /// </summary>
     public IReadOnlyList<string> Tried =>
     [
         .. _keys.Where(key => key.IsOffered).Select(key => key.Candidate.Description).Distinct(),
@@ -47,7 +51,7 @@ internal sealed class SshLogin : IDisposable
     public IReadOnlyList<string> Untried =>
         [.. _keys.GroupBy(key => key.Candidate).Where(o => !o.Any(key => key.IsOffered)).Select(o => o.Key.Description)];
 
-    /// <summary>The ways to log in that the host offers, as far as an attempt has shown them; null: not shown.</summary>
+    /// <summary>The authentication methods that the host offers; null if the attempt did not receive them.</summary>
     public string? Offered => Methods.Select(m => m.AllowedAuthentications).LastOrDefault(offered => offered is not null) is { } names
         ? string.Join(",", names)
         : null;
@@ -59,8 +63,8 @@ internal sealed class SshLogin : IDisposable
         _nothing?.Dispose();
     }
 
-    // Each algorithm is a try of its own for the host. Every sshd since 7.2 takes SHA-512, so that SHA-256 comes last, and only while there
-    // are tries to spare.
+    // The host counts each signature algorithm as a separate attempt. Every sshd since 7.2 accepts RSA with SHA-512, so SHA-256 is offered
+    // later, and only if enough attempts remain.
     private static IEnumerable<SshLoginKey> Offers(IReadOnlyList<SshCandidate> candidates, bool allowWeak)
     {
         SshCandidate[] rsa = [.. candidates.Where(candidate => candidate.Key.Type == SshAlgorithms.RsaKey)];

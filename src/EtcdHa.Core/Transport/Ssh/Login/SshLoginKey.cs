@@ -4,13 +4,13 @@ using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>One key, or certificate, with one algorithm, as it is offered to a host; it notes what became of it.</summary>
+/// <summary>A key or certificate with one signature algorithm, as offered to a host. Records whether the key was sent.</summary>
 internal sealed class SshLoginKey(SshCandidate candidate, string signature)
     : HostAlgorithm(candidate.Certificate is null ? signature : signature + SshAlgorithms.CertificateSuffix), IPrivateKeySource
 {
     public SshCandidate Candidate => candidate;
 
-    /// <summary>True once it was sent to the host.</summary>
+    /// <summary>Whether the key was sent to the host.</summary>
     public bool IsOffered { get; private set; }
 
     public IReadOnlyCollection<HostAlgorithm> HostKeyAlgorithms => [this];
@@ -24,8 +24,9 @@ internal sealed class SshLoginKey(SshCandidate candidate, string signature)
         }
     }
 
-    /// <exception cref="SshSignerException">The key is to be opened first, or its holder does not sign.</exception>
+    /// <exception cref="SshSignerException">The key must be decrypted first, or the agent failed to sign.</exception>
     public override byte[] Sign(byte[] data) => candidate.Signer.Sign(candidate, data, signature);
 
-    public override bool VerifySignature(byte[] data, byte[] signature) => throw new NotSupportedException("The host verifies.");
+    public override bool VerifySignature(byte[] data, byte[] signature)
+        => throw new NotSupportedException("Only the host verifies login signatures.");
 }

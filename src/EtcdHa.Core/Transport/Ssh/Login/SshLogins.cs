@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>Prepares the login to one host, and again after an attempt showed that a key cannot sign as it is.</summary>
+/// <summary>Prepares the login attempts for one host. A new attempt is prepared whenever a key turns out to be unable to sign.</summary>
 internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshConnectionLog log)
 {
     private readonly List<EtcdSshAuthenticationException> _failed = [];
@@ -14,7 +14,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
     private SshAgent? _agent;
     private EtcdSshAuthenticationException? _agentProblem;
 
-    /// <returns>What there is to log in with, and be it nothing: a host may ask for neither key nor password.</returns>
+    /// <returns>The available credentials. The login may be empty, because a host may require neither a key nor a password.</returns>
     public async Task<SshLogin> PrepareAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         List<EtcdSshAuthenticationException> skipped = [];
@@ -23,7 +23,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         {
             SshIdentityFile file = await ring.ReadAsync(path, target.KeyPassphrase, cancellationToken);
 
-            // Without its public half the key cannot be offered first and opened later.
+            // Decrypt the key now if its public key is unknown, because the public key must be offered first.
             files.Add(file is { CanSign: false, Problem: null, PublicKey: null }
                 ? await ring.UnlockAsync(path, target.KeyPassphrase, cancellationToken)
                 : file);
@@ -41,14 +41,14 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
 
         foreach (EtcdSshAuthenticationException reason in skipped.Where(reason => _told.Add(reason.Message)))
         {
-            log.Verbose($"{target}: passed over: {reason.Message}");
+            log.Verbose($"{target}: skipped a credential: {reason.Message}");
         }
 
         SshCandidate[] usable = [.. ordered.Candidates.Where(candidate => !_unable.Contains(candidate.Description))];
         return new SshLogin(target, usable, skipped);
     }
 
-    /// <summary>Takes in that a key could not sign: opens it, or leaves it out from now on.</summary>
+    /// <summary>Handles a key that could not sign: decrypts the key, or excludes it from later attempts.</summary>
     public async Task LearnAsync(SshSignerException failure, CancellationToken cancellationToken)
     {
         if (failure.LockedFile is { } path)
@@ -61,7 +61,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         _failed.Add(failure.Reason!);
     }
 
-    // As ssh does it: the certificate beside a key is used without being named.
+    // Like ssh, also use the -cert.pub file next to each identity file, even if no setting names it.
     private List<(string Path, SshCertificate Certificate)> Certificates(List<EtcdSshAuthenticationException> skipped)
     {
         List<(string, SshCertificate)> certificates = [];
@@ -81,7 +81,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         return certificates;
     }
 
-    // Once: an agent that hung or refused is not waited for again.
+    // Query the agent only once, so that a hung or failing agent does not delay later attempts.
     private async Task QueryAgentAsync(CancellationToken cancellationToken)
     {
         if (_held is not null)

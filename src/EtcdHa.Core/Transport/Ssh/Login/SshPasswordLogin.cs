@@ -7,7 +7,10 @@ using Renci.SshNet.Common;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>A password, by one method only, the one the host takes: two tries count twice where accounts are locked.</summary>
+/// <summary>
+/// Password authentication with only one of the methods password and keyboard-interactive, whichever the host accepts. Trying both would
+/// count as two failures toward an account lockout.
+/// </summary>
 internal sealed partial class SshPasswordLogin : IDisposable
 {
     private readonly string _host;
@@ -29,7 +32,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
 
     public AuthenticationMethod[] Methods => [_password, _keyboard];
 
-    /// <summary>The method that was used; null: none yet.</summary>
+    /// <summary>The authentication method that was used; null if the password has not been tried yet.</summary>
     public string? Used { get; private set; }
 
     public void Dispose()
@@ -40,7 +43,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
         SecretText.Zero(_text);
     }
 
-    // The one question a password answers is asked once and does not show what is typed.
+    // The password is sent only once, and only to a single prompt that does not echo its input.
     private bool _isAnswered;
 
     private void Answer(AuthenticationPromptEventArgs e)
@@ -60,7 +63,10 @@ internal sealed partial class SshPasswordLogin : IDisposable
         question.Response = _text;
     }
 
-    /// <summary>Whether the account's password is asked for. sshd asks in English. A wrong code counts as a failed login, too.</summary>
+    /// <summary>
+    /// Whether a prompt requests the account password. sshd prompts in English. Sending the password as a one-time code would count as a
+    /// failed login.
+    /// </summary>
     internal static bool AsksForPassword(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);
 

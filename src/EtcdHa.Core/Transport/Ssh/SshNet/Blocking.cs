@@ -1,6 +1,8 @@
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>Runs what blocks on a thread of its own, away from the pool that timers and continuations need.</summary>
+/// <summary>
+/// Runs blocking calls on dedicated threads, so that they do not starve the thread pool that timers and continuations need.
+/// </summary>
 internal static class Blocking
 {
     public static Task Run(Action action) =>
@@ -9,7 +11,7 @@ internal static class Blocking
     public static Task<T> Run<T>(Func<T> function) =>
         Task.Factory.StartNew(function, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>Clears up once something has ended, in whatever way; nobody waits for it.</summary>
+    /// <summary>Runs a cleanup action in the background after a task ends, regardless of the task's outcome.</summary>
     public static void Afterwards(Task task, Action clear) => task.ContinueWith(
         ended =>
         {

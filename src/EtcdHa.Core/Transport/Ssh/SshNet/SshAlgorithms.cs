@@ -2,28 +2,29 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>Which algorithms are offered: SSH.NET's own without the broken ones, in an order that suits the host.</summary>
+/// <summary>Selects the SSH algorithms to offer: SSH.NET's defaults without the weak algorithms, ordered to suit the host.</summary>
 internal static class SshAlgorithms
 {
-    // RFC 9142 (SHA-1 key exchange), OpenSSH 7.6 to 8.8 release notes (CBC, 3DES, SHA-1 signatures). Also: 1024-bit group 1.
+    // Weak algorithms, per RFC 9142 (SHA-1 key exchange) and the OpenSSH 7.6 to 8.8 release notes (CBC, 3DES, SHA-1 signatures). The
+    // 1024-bit group 1 is also weak.
     private static readonly string[] KeyExchanges =
         ["diffie-hellman-group-exchange-sha1", "diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"];
 
     private static readonly string[] Ciphers = ["aes128-cbc", "aes192-cbc", "aes256-cbc", "3des-cbc"];
 
-    // SHA-1, and the ones of 1996 that no SSH.NET of today has any more.
+    // The SHA-1 MACs, and legacy MACs from 1996 that current SSH.NET no longer includes.
     private static readonly string[] Macs = ["hmac-sha1", "hmac-sha1-etm@openssh.com", "hmac-sha1-96", "hmac-md5", "hmac-md5-96"];
 
-    /// <summary>The RSA signature with SHA-1, for host keys and for logging in; an RSA key signs with SHA-2 instead.</summary>
+    /// <summary>The RSA signature algorithm with SHA-1, for host keys and logins. By default, RSA keys sign with SHA-2 instead.</summary>
     public const string RsaSha1 = "ssh-rsa";
 
     public const string RsaSha256 = "rsa-sha2-256";
     public const string RsaSha512 = "rsa-sha2-512";
 
-    /// <summary>The type of every RSA key, whatever hash signs.</summary>
+    /// <summary>The key type of every RSA key, regardless of the signature hash.</summary>
     public const string RsaKey = "ssh-rsa";
 
-    /// <summary>What a certificate's algorithm ends with; before it stands the plain key's.</summary>
+    /// <summary>The suffix that turns a plain key's algorithm name into the certificate's algorithm name.</summary>
     public const string CertificateSuffix = "-cert-v01@openssh.com";
 
     // Authenticated ciphers first: they need no separate MAC.
@@ -32,9 +33,10 @@ internal static class SshAlgorithms
 
     private static readonly string[] PreferredMacs = ["hmac-sha2-256-etm@openssh.com", "hmac-sha2-512-etm@openssh.com"];
 
-    /// <summary>Takes the weak algorithms out, or puts them last, and puts the preferred ones first.</summary>
-    /// <param name="knownTypes">Host key types that known_hosts lists for the host: offered first, as OpenSSH does.</param>
-    /// <param name="allowWeak">True: the weak algorithms stay, after all others.</param>
+    /// <summary>Removes the weak algorithms or moves them last, and moves the preferred algorithms first.</summary>
+    /// <param name="knownTypes">The host key types that known_hosts lists for the host. As in OpenSSH, these types are offered
+    /// first.</param>
+    /// <param name="allowWeak">Whether to keep the weak algorithms, after all others.</param>
     public static void Configure(ConnectionInfo connection, IReadOnlySet<string> knownTypes, bool allowWeak)
     {
         Weaken(connection.KeyExchangeAlgorithms, KeyExchanges, allowWeak);
@@ -43,26 +45,27 @@ internal static class SshAlgorithms
         Prefer(connection.Encryptions, PreferredCiphers);
         Prefer(connection.HmacAlgorithms, PreferredMacs);
 
-        // SSH.NET checks a host certificate's signature and dates, not whether its CA may vouch for this host: see HostCertificateOffer.
+        // Remove SSH.NET's certificate algorithms: they check a certificate's signature and dates, but not whether its CA is trusted for
+        // this host. See HostCertificateOffer.
         IEnumerable<string> certificates = connection.HostKeyAlgorithms.Keys.Where(HostKeys.SshCertificate.IsCertificate);
         Weaken(connection.HostKeyAlgorithms, certificates, allowWeak: false);
         Weaken(connection.HostKeyAlgorithms, [RsaSha1], allowWeak);
         Prefer(connection.HostKeyAlgorithms, [.. connection.HostKeyAlgorithms.Keys.Where(name => knownTypes.Contains(KeyType(name)))]);
     }
 
-    /// <summary>Leaves only some host key algorithms.</summary>
+    /// <summary>Removes all host key algorithms except the named ones.</summary>
     public static void OfferHostKeys(ConnectionInfo connection, string[] names) =>
         Weaken(connection.HostKeyAlgorithms, connection.HostKeyAlgorithms.Keys.Except(names), allowWeak: false);
 
-    /// <summary>What client and host agreed on, in words.</summary>
+    /// <summary>Describes the algorithms that the client and the host negotiated.</summary>
     public static string Negotiated(ConnectionInfo connection) => string.Join(", ", Named(connection, name => name.Length > 0));
 
-    /// <returns>Use and name of each; none when all is well.</returns>
+    /// <returns>The purpose and name of each weak algorithm in use; empty if there is none.</returns>
     public static IReadOnlyList<string> WeakOf(ConnectionInfo connection) =>
         [.. Named(connection, name => KeyExchanges.Contains(name) || Ciphers.Contains(name) || Macs.Contains(name) || name == RsaSha1)];
 
-    /// <summary>What this side offered of the kind that SSH.NET's message says nothing matched of.</summary>
-    /// <param name="message">Such as <c>No matching host key algorithm (server offers …)</c>.</param>
+    /// <summary>Lists the algorithms that the client offered in the category for which negotiation failed.</summary>
+    /// <param name="message">SSH.NET's error message, such as <c>No matching host key algorithm (server offers …)</c>.</param>
     public static string Offered(ConnectionInfo connection, string message) => string.Join(",",
         message.Contains("key exchange", StringComparison.OrdinalIgnoreCase) ? connection.KeyExchangeAlgorithms.Keys
         : message.Contains("encryption", StringComparison.OrdinalIgnoreCase) ? connection.Encryptions.Keys

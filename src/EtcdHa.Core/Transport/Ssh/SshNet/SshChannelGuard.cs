@@ -5,13 +5,13 @@ using Renci.SshNet.Messages.Connection;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// Creates a command and keeps its data, EOF and signals from following the client's SSH_MSG_CHANNEL_CLOSE. sshd frees the channel at that
-/// message. It then ends the whole connection for a late message, or applies it to a new channel with the same number.
+/// Creates a command, and ensures that no data, EOF or signal is sent after the client's SSH_MSG_CHANNEL_CLOSE. sshd frees the channel on
+/// that message. A later message makes sshd end the whole connection, or is applied to a new channel with the same number.
 /// </summary>
 /// <remarks>
-/// SSH.NET tests whether the channel is open outside the lock under which it closes the channel, so the test can be outdated when the
-/// message is sent. It closes a channel in two places: when the host's close arrives, and when the command is disposed. This class takes
-/// the lock of its senders before both.
+/// SSH.NET checks whether the channel is open outside the lock that it uses to close the channel, so the check can be outdated when a
+/// message is sent. SSH.NET closes a channel when the host's close arrives and when the command is disposed of. In both cases, this class
+/// first takes the send lock and blocks further messages.
 /// </remarks>
 internal sealed class SshChannelGuard : IDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class SshChannelGuard : IDisposable
     /// <exception cref="SshConnectionException">The client is not connected.</exception>
     public SshChannelGuard(SshClient client, string commandText)
     {
-        // Handlers run in the order of their subscription, and SSH.NET's channel subscribes when the command is created.
+        // Subscribe before creating the command, so that these handlers run before those of SSH.NET's channel.
         _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
         _session.ChannelOpenConfirmationReceived += OnOpened;
         _session.ChannelWindowAdjustReceived += OnWindow;
@@ -41,7 +41,8 @@ internal sealed class SshChannelGuard : IDisposable
     public Task ClosedByHost => _closedByHost.Task;
 
     /// <summary>Sends something on the channel, unless the channel is closed.</summary>
-    /// <param name="send">Must not wait for the host: the thread that receives the host's messages may be waiting for it.</param>
+    /// <param name="send">The send action. It must not wait for the host, because the thread that receives the host's messages may be
+    /// waiting for this action.</param>
     public void Send(Action send)
     {
         lock (_sending)
@@ -56,7 +57,7 @@ internal sealed class SshChannelGuard : IDisposable
     /// <summary>Writes to the command's input. Blocks while the host's window is full. Drops the rest if the channel closes.</summary>
     public void Write(Stream input, ReadOnlyMemory<byte> data)
     {
-        // The window is awaited here, so that SSH.NET never waits for it inside the lock.
+        // Wait for the window here, so that SSH.NET never waits for the window while the send lock is held.
         while (TakeWindow(data.Length) is > 0 and int size)
         {
             Send(() => input.Write(data.Span[..size]));
@@ -64,7 +65,7 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>Waits for a message that is being sent, and lets no further message through.</summary>
+    /// <summary>Waits until any message in progress has been sent, and blocks all further messages.</summary>
     public void StopSending()
     {
         lock (_sending)

@@ -9,15 +9,15 @@ using Renci.SshNet.Messages.Transport;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>Turns what SSH.NET and the socket throw into errors that name the host and say what to do.</summary>
+/// <summary>Converts SSH.NET and socket exceptions into errors that name the host and recommend an action.</summary>
 internal static class SshErrors
 {
-    // sshd's words (auth.c, auth_maxtries_exceeded).
+    // sshd's disconnect message (auth.c, auth_maxtries_exceeded).
     private const string TooManyTries = "Too many authentication failures";
 
-    /// <param name="login">What was tried; null: nothing was to be.</param>
-    /// <param name="connection">The attempt's settings, which tell the algorithms offered, and how far it came.</param>
-    /// <param name="jumps">The way to ask a host that hung up why.</param>
+    /// <param name="login">The credentials that were tried; null if no login was intended.</param>
+    /// <param name="connection">The attempt's connection info, which shows the offered algorithms and how far the handshake got.</param>
+    /// <param name="jumps">Used to read the reason why a host closed the connection.</param>
     public static async Task<Exception> ConnectingAsync(
         Exception cause, ResolvedSshTarget target, SshLogin? login, Exception? refusal, ConnectionInfo connection, SshJumps jumps,
         CancellationToken cancellationToken)
@@ -41,17 +41,19 @@ internal static class SshErrors
             SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Plain(e.Message)) { Subject = subject },
             SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
                 => NoCommonAlgorithm(cause, target, connection),
-            // A host key of an algorithm that was not offered is looked up in SSH.NET's table and not found.
+            // SSH.NET throws KeyNotFoundException if the host key uses an algorithm that was not offered.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
             _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Plain(cause.Message)) { Subject = subject },
         };
     }
 
-    /// <summary>True when a signature or a certificate's dates were wrong, or the key was not to be trusted.</summary>
+    /// <summary>
+    /// Whether SSH.NET rejected the host key because of an invalid signature, invalid certificate dates, or an untrusted key.
+    /// </summary>
     public static bool IsUnverified(Exception cause) =>
         cause is SshConnectionException { Message: "Host key could not be verified." };
 
-    // sshd's words (sshd.c) for whom PerSourcePenalties shut out.
+    // Recognizes the message that sshd (sshd.c) sends to a client that PerSourcePenalties has blocked.
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
     {
         EtcdError id = said.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
@@ -60,7 +62,7 @@ internal static class SshErrors
         return new(cause, id, EndPoint(target), said) { Subject = target.ToString() };
     }
 
-    // Before it said who it is.
+    // Whether the host closed the connection before sending its SSH banner.
     private static bool IsHangUp(Exception cause, ConnectionInfo connection) => connection.ServerVersion is null && cause is
         SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionAborted }
         or SshConnectionException { DisconnectReason: DisconnectReason.ConnectionLost };
@@ -68,7 +70,7 @@ internal static class SshErrors
     public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target) =>
         new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString() };
 
-    /// <summary>A host did not make the connection it was asked for.</summary>
+    /// <summary>Creates the error for a TCP connection that a host refused or failed to forward.</summary>
     public static EtcdSshException NotConnected(SshChannelRefusedException cause, string host, int port, ResolvedSshTarget through)
     {
         EtcdError id = cause.Reason switch
@@ -91,8 +93,8 @@ internal static class SshErrors
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {
-        // "No suitable authentication method found to complete authentication (password)." tells what the host offers;
-        // after "Permission denied (publickey)." the method is the one that was tried and offered.
+        // "No suitable authentication method found to complete authentication (password)." lists the methods that the host offers.
+        // "Permission denied (publickey)." names the method that was tried, which the host also offers.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
         string offered = Plain(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
@@ -112,13 +114,15 @@ internal static class SshErrors
 
     private static string Skipped(SshLogin? login) => string.Concat((login?.Skipped ?? []).Select(reason => " " + reason.Message));
 
-    /// <summary><c>host:port</c>, an IPv6 address in brackets.</summary>
+    /// <summary>Formats <c>host:port</c>, with an IPv6 address in brackets.</summary>
     private static string EndPoint(string host, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");
 
     private static string EndPoint(ResolvedSshTarget target) => EndPoint(target.HostName, target.Port);
 
-    /// <summary>What a peer, a file or an agent said, for a sentence: one line, no control characters, at most 300 characters.</summary>
+    /// <summary>
+    /// Sanitizes text from a peer, a file or an agent for use in a message: one line, no control characters, at most 300 characters.
+    /// </summary>
     public static string Plain(string message) =>
         new string([.. message.Select(c => char.IsControl(c) ? ' ' : c).Take(300)]).Trim().TrimEnd('.');
 }

@@ -8,18 +8,21 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>Connects with SSH.NET: keys, certificates, agent or password, host key verified, weak algorithms left out.</summary>
+/// <summary>
+/// Connects with SSH.NET. Logs in with keys, certificates, an agent or a password, verifies the host key, and excludes weak algorithms.
+/// </summary>
 internal sealed class SshNetConnector : ISshConnector
 {
-    // Within the 2 seconds a cancelled command may take.
+    // Must fit into the 2 seconds that a cancelled command may take.
     private static readonly TimeSpan ChannelCloseTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SshJumps _jumps;
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
-    /// <param name="hops">Connects to jump hosts and shares their connections; null: this connector does, as long as they are used.</param>
-    /// <param name="prompt">Asks for passphrases, once a key for all hosts this connects to; null: nobody can be asked.</param>
+    /// <param name="hops">Connects to jump hosts and shares their connections. If null, this connector does so, and closes unused
+    /// connections.</param>
+    /// <param name="prompt">Prompts for passphrases, once per key for all hosts; null if prompting is not possible.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {
         _jumps = new SshJumps(hops ?? new SshConnectionPool(keepsIdle: false).Through(_ => this));
@@ -27,17 +30,19 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>Limits the wait for a cancelled command's channel to close.</summary>
+    /// <summary>The clock that limits the wait for a cancelled command's channel to close.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <remarks>
-    /// Ids: SshHostUnreachable, SshHungUp, SshShutOut, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed; SshHostKeyUnknown,
-    /// SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch, SshKnownHostsUnreadable,
-    /// SshKnownHostsUnwritable; SshLoginRefused, SshTooManyTries, SshNoIdentity, SshPasswordExpired, SshQuestionNotAnswered; when nothing
-    /// can be tried, why: SshIdentityFile…, SshPassphraseWrong, SshCertificate…, SshAgentUnavailable; the same of a jump host, naming it,
-    /// and SshJumpForwardingRefused, SshUnreachableFromJumpHost, SshJumpChannelRefused. After a timeout or a cancellation the call returns
-    /// at once; the attempt left behind trusts no key any more and ends by its own timeout. A passphrase is asked for between two attempts,
-    /// so that neither the host nor the connect timeout waits for the user.
+    /// Connection errors: SshHostUnreachable, SshHungUp, SshShutOut, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed.
+    /// Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
+    /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.
+    /// Login errors: SshLoginRefused, SshTooManyTries, SshNoIdentity, SshPasswordExpired, SshQuestionNotAnswered.
+    /// If no credential is usable: SshIdentityFile…, SshPassphraseWrong, SshCertificate…, SshAgentUnavailable.
+    /// A jump host can cause the same errors, which then name the jump host, and also SshJumpForwardingRefused, SshUnreachableFromJumpHost
+    /// and SshJumpChannelRefused.
+    /// After a timeout or cancellation, the call returns immediately. The abandoned attempt rejects every host key and ends at its own
+    /// timeout. Passphrase prompts happen between attempts, so neither the host nor the connect timeout waits for the user.
     /// </remarks>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
@@ -53,7 +58,7 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // Each time one key is opened or left out, so this ends.
+                // Each iteration decrypts or excludes one key, so the loop terminates.
                 await logins.LearnAsync(e, cancellationToken);
             }
         }
@@ -93,7 +98,7 @@ internal sealed class SshNetConnector : ISshConnector
 
     private void Tell(ResolvedSshTarget target, SshLogin login, ConnectionInfo connection)
     {
-        string how = login.Tried is [.., var last] ? $"with {last}" : "without a key or password, which the host does not ask for";
+        string how = login.Tried is [.., var last] ? $"with {last}" : "without a key or password, because the host requires neither";
         _log.Verbose($"{target}: logged in {how}; {SshAlgorithms.Negotiated(connection)}");
         if (SshAlgorithms.WeakOf(connection) is { Count: > 0 } weak)
         {
@@ -101,7 +106,7 @@ internal sealed class SshNetConnector : ISshConnector
         }
     }
 
-    /// <summary>One attempt, on a thread of its own: SSH.NET blocks during key exchange and login.</summary>
+    /// <summary>One connection attempt. It runs on a dedicated thread, because SSH.NET blocks during key exchange and login.</summary>
     private sealed class Attempt
     {
         private readonly SshLogin _login;
@@ -120,13 +125,13 @@ internal sealed class SshNetConnector : ISshConnector
                 HostCertificateOffer.Add(Connection, target, Verifier.Counts);
             }
 
-            // SSH.NET counts no replies, so a dead peer shows by command timeouts.
+            // SSH.NET does not track keep-alive replies, so only command timeouts detect a dead peer.
             Client = new SshClient(Connection)
             {
                 KeepAliveInterval = target.KeepAliveInterval > TimeSpan.Zero ? target.KeepAliveInterval : Timeout.InfiniteTimeSpan,
             };
 
-            // SSH.NET trusts every key when nobody listens, and trusts unless told otherwise.
+            // SSH.NET trusts every host key by default. Set CanTrust to false first, so that an exception cannot leave the key trusted.
             Client.HostKeyReceived += (_, e) =>
             {
                 e.CanTrust = false;
@@ -136,12 +141,12 @@ internal sealed class SshNetConnector : ISshConnector
 
         public HostKeyVerifier Verifier { get; }
 
-        /// <summary>What was offered and agreed on; unlike the client's own property it can be asked when the client is disposed.</summary>
+        /// <summary>The offered and negotiated algorithms. Unlike the client's own property, this one is readable after disposal.</summary>
         public ConnectionInfo Connection { get; }
 
         public SshClient Client { get; }
 
-        /// <summary>Lets go of a failed or unfinished attempt without waiting for it.</summary>
+        /// <summary>Abandons a failed or unfinished attempt, and cleans up in the background.</summary>
         public void Abandon(Task connected)
         {
             Verifier.Close();

@@ -4,10 +4,10 @@ using Renci.SshNet.Common;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>A command wrote more than is kept of its output.</summary>
+/// <summary>A command's output exceeded the size limit.</summary>
 internal sealed class SshOutputLimitException : Exception;
 
-/// <summary>One command on its channel: standard input is written and both outputs are read at the same time.</summary>
+/// <summary>Runs one command on its channel. Writes standard input and reads both output streams concurrently.</summary>
 internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialogue)
 {
     private const int BufferLength = 32 << 10;
@@ -19,7 +19,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
     {
         SshCommand command = channel.Command;
 
-        // Opening the channel blocks until the host answers; the task inside is the command's own end.
+        // Opening the channel blocks until the host answers. The inner task completes when the command ends.
         Task<Task> opened = Blocking.Run(() => command.ExecuteAsync(CancellationToken.None));
         _allEnded = opened;
         Task ended = await opened.WaitAsync(cancellationToken);
@@ -31,8 +31,8 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         Blocking.Afterwards(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
-        // A failed reader ends the wait: otherwise a command that still runs would be waited for. The writer is not waited for:
-        // it may be waiting for the dialogue's next input.
+        // Stop waiting as soon as a reader fails, even if the command is still running. Do not wait for the writer, which may be blocked on
+        // the dialogue's next input.
         List<Task> running = [ended, output, errorOutput];
         while (running.Count > 0)
         {
@@ -44,8 +44,8 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         return dialogue.Result(command.ExitStatus, command.ExitSignal);
     }
 
-    /// <summary>Sends the command SIGTERM and closes its channel.</summary>
-    /// <returns>Succeeds when the channel is closed.</returns>
+    /// <summary>Sends SIGTERM to the command and closes its channel.</summary>
+    /// <returns>A task that succeeds once the channel is closed.</returns>
     public Task TerminateAsync(int signalTimeoutMilliseconds) => Blocking.Run(() =>
     {
         if (_allEnded is Task<Task> { IsCompletedSuccessfully: false })
@@ -89,7 +89,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The command may end without reading all of its input, as `true` does; its exit status tells the rest.
+            // The command may exit without reading all of its input, as `true` does. Its exit status shows whether it succeeded.
         }
     }
 }

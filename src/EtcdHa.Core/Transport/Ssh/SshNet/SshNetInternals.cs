@@ -6,9 +6,9 @@ using Renci.SshNet.Messages;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// The members of SSH.NET that are used though they are not public: without them a connection that a host makes would need a port that
-/// every local user can connect to, block a thread of the pool, and not tell why a host refuses. <see cref="SshChannelGuard"/> needs them
-/// too. SSH.NET is part of the module, in the version it was tested with.
+/// Accesses non-public members of SSH.NET. With only the public API, a forwarded TCP connection would need a port that every local user can
+/// connect to, would block a thread pool thread, and would not report why the host refused it. <see cref="SshChannelGuard"/> also needs
+/// these members. The module ships the SSH.NET version that it was tested with.
 /// </summary>
 internal static class SshNetInternals
 {
@@ -24,14 +24,14 @@ internal static class SshNetInternals
         ChannelField.FieldType.GetInterface("IChannel")?.GetProperty("LocalChannelNumber")
         ?? throw new MissingMemberException("IChannel", "LocalChannelNumber");
 
-    /// <summary>The number by which the host's messages name a command's channel.</summary>
+    /// <summary>Returns the local channel number of a command, which the host's messages use to identify the channel.</summary>
     public static uint ChannelNumberOf(SshCommand command) => (uint)ChannelNumberProperty.GetValue(ChannelField.GetValue(command))!;
 
-    /// <summary>A connected client's session: its events are the messages received.</summary>
-    /// <returns>Null when it is not connected.</returns>
+    /// <summary>Returns a client's session, which raises an event for each received message.</summary>
+    /// <returns>The session; null if the client is not connected.</returns>
     public static Session? SessionOf(BaseClient client) => (Session?)SessionProperty.GetValue(client);
 
-    /// <summary>Sends a message. Blocks while keys are exchanged and while the peer takes no more.</summary>
+    /// <summary>Sends a message. Blocks during key exchange and while the peer accepts no more data.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "SendMessage")]
     public static extern void SendMessage(Session session, Message message);
 }

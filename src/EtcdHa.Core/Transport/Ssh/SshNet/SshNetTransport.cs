@@ -7,22 +7,23 @@ using Renci.SshNet.Common;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>An open SSH.NET connection. What blocks runs on threads of its own: a hanging host holds none of the pool's.</summary>
+/// <summary>An open SSH.NET connection. Blocking calls run on dedicated threads, so a hung host does not occupy the thread pool.</summary>
 internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client, SshRoute? route, TimeProvider clock) : ISshTransport
 {
-    /// <summary>How much one stream of one command may hold, in bytes.</summary>
+    /// <summary>The maximum size of each output stream of a command, in bytes.</summary>
     public const int MaximumOutput = 16 << 20;
 
-    /// <summary>How many commands run at once. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
+    /// <summary>The maximum number of concurrent commands. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
     public const int MaximumCommands = 8;
 
-    // sshd counts a session until it has seen the end of its process, a moment later than its answer is here.
+    // Retry a refused session even if no other command runs: sshd counts a session until it notices that the process has exited, which can
+    // be shortly after the result arrives.
     private const int MaximumRefusalsAlone = 8;
 
-    // SSH.NET numbers its channels from 0 on.
+    // SSH.NET numbers its channels from 0, so start high enough to avoid collisions.
     private const uint FirstOwnChannel = 1u << 30;
 
-    // Together they keep a cancelled command under the 2 seconds that Ctrl+C may take.
+    // Together, these timeouts keep a cancelled command within the 2 seconds allowed for Ctrl+C.
     private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
     private const int SignalTimeoutMilliseconds = 400;
@@ -63,7 +64,8 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                     _channels.Release();
                 }
 
-                // What the host refused waits until another command has ended; when none runs there is nothing to wait for.
+                // The host refused the session, so retry until another command ends. If no other command is running, give up after a few
+                // retries.
                 await _crowded.CancelAsync();
                 if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {
@@ -123,14 +125,14 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         }
     }
 
-    /// <summary>Closes the connection; commands that still run end with SshConnectionLost. Never throws, takes at most 2 seconds.</summary>
+    /// <summary>Closes the connection. Running commands fail with SshConnectionLost. Never throws, and takes at most 2 seconds.</summary>
     public async ValueTask DisposeAsync()
     {
         Task disposed = TearDown();
         await disposed.WaitAsync(DisposeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Disposes what SSH.NET may fail to dispose.</summary>
+    /// <summary>Disposes of an SSH.NET object and ignores any error.</summary>
     internal static void DisposeQuietly(IDisposable disposable)
     {
         try
@@ -139,12 +141,12 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The peer may be gone: there is nobody left to tell.
+            // The peer may already have disconnected, so the error can be ignored.
             Debug.WriteLine(e);
         }
     }
 
-    // The command is asked to end; when its channel does not close in time, the whole connection goes.
+    // Sends SIGTERM to the command. If its channel does not close in time, closes the whole connection.
     private async Task AbandonAsync(SshNetExecution execution)
     {
         Task ended = execution.TerminateAsync(SignalTimeoutMilliseconds);

@@ -4,10 +4,11 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
-/// <summary>Lends the text of a secret for one call and zeroes it afterwards.</summary>
+/// <summary>Exposes a secret as plain text for one call, and zeroes the text afterwards.</summary>
 internal static class SecretText
 {
-    /// <param name="use">Uses the text and must not keep it: it is zeroed, although .NET calls strings immutable.</param>
+    /// <param name="use">The callback. It must not keep the string, which is zeroed in place even though .NET strings are normally
+    /// immutable.</param>
     public static T Use<T>(SecureString secret, Func<string, T> use)
     {
         string text = Copy(secret);
@@ -24,8 +25,8 @@ internal static class SecretText
     /// <returns>A buffer that the caller zeroes.</returns>
     public static byte[] Utf8(SecureString secret) => Use(secret, Encoding.UTF8.GetBytes);
 
-    /// <summary>The text itself, for who cannot say when its use ends.</summary>
-    /// <returns>A string of its own, to be given to <see cref="Zero"/>.</returns>
+    /// <summary>Copies a secret to a string, for callers that need the text for longer than one call.</summary>
+    /// <returns>A new string, which the caller must pass to <see cref="Zero"/> after use.</returns>
     public static string Copy(SecureString secret)
     {
         nint copy = Marshal.SecureStringToGlobalAllocUnicode(secret);

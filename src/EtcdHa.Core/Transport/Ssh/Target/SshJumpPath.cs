@@ -1,15 +1,16 @@
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
-/// <summary>The hosts met on the way, so that a chain of jump hosts ends.</summary>
+/// <summary>Tracks the hosts in a chain of jump hosts, to detect loops and overlong chains.</summary>
 internal sealed class SshJumpPath(params string[] hosts)
 {
-    // Far above any chain in use; each hop costs a connection.
+    // The limit is far above any real chain. Each hop costs a connection.
     private const int MaximumHosts = 16;
 
-    /// <summary>Goes on to a host.</summary>
-    /// <param name="subject">What named it.</param>
-    /// <returns>The longer path; this one is not changed.</returns>
-    /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: it is on the path already; <c>SshJumpHostsTooMany</c>.</exception>
+    /// <summary>Appends a host to the path.</summary>
+    /// <param name="subject">The member or target that refers to the host, for errors.</param>
+    /// <returns>A new, longer path. This path is not changed.</returns>
+    /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already on the path;
+    /// <c>SshJumpHostsTooMany</c>.</exception>
     public SshJumpPath Through(ResolvedSshTarget target, object subject)
     {
         string host = target.ToString();

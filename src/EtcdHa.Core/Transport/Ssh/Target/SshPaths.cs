@@ -2,15 +2,18 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
-/// <summary>The files SSH uses: those that were named, else ssh_config's, else OpenSSH's defaults, each absolute.</summary>
+/// <summary>
+/// Resolves the absolute paths of the files that SSH uses. Explicit paths take precedence over ssh_config, which takes precedence over
+/// OpenSSH's defaults.
+/// </summary>
 internal sealed class SshPaths(SshEnvironment environment)
 {
     public const string AgentVariable = "SSH_AUTH_SOCK";
 
-    // ssh_config(5), IdentityFile, without DSA and hardware keys, which SSH.NET cannot use.
+    // The defaults for IdentityFile in ssh_config(5), except DSA and hardware keys, which SSH.NET cannot use.
     private static readonly string[] DefaultIdentityFiles = ["id_ed25519", "id_ecdsa", "id_rsa"];
 
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>: one that was named does not.</exception>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>: an explicitly named file does not exist.</exception>
     public string[] IdentityFiles(IReadOnlyList<string>? named, SshConfigDefaults config)
     {
         if (named is not null)
@@ -18,18 +21,20 @@ internal sealed class SshPaths(SshEnvironment environment)
             return Existing(named, EtcdError.SshIdentityFileMissing);
         }
 
-        // As in OpenSSH a file that only ssh_config or the defaults name need not be there; a key that an agent holds is named by its .pub.
+        // As in OpenSSH, files from ssh_config or the defaults need not exist. A .pub file alone is enough, because it selects a key in the
+        // agent.
         IEnumerable<string> files = config.IdentityFiles
             ?? DefaultIdentityFiles.Select(name => Path.Combine(environment.HomeDirectory, ".ssh", name));
         return [.. files.Where(file => environment.FileExists(file) || environment.FileExists(file + ".pub"))];
     }
 
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshCertificateFileMissing</c>: one that was named does not.</exception>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshCertificateFileMissing</c>: an explicitly named file does not
+    /// exist.</exception>
     public string[] CertificateFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
         named is not null ? Existing(named, EtcdError.SshCertificateFileMissing)
             : [.. config.CertificateFiles.Where(environment.FileExists)];
 
-    /// <summary>known_hosts files, which need not exist.</summary>
+    /// <summary>Returns the known_hosts files, which need not exist.</summary>
     public string[] KnownHostsFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
         named is not null ? [.. named.Select(Expand)] :
         [
@@ -37,8 +42,8 @@ internal sealed class SshPaths(SshEnvironment environment)
             .. config.HostKeyFiles("GlobalKnownHostsFile") ?? [environment.SystemKnownHostsFile],
         ];
 
-    /// <param name="named">The target's or topology's: a path, none, SSH_AUTH_SOCK or $NAME; null: not named.</param>
-    /// <returns>A path; null for no agent, also when the variable that names it is not set.</returns>
+    /// <param name="named">The setting from the target or topology: a path, none, SSH_AUTH_SOCK or $NAME; null if not set.</param>
+    /// <returns>The agent's path; null for no agent, or if the environment variable is not set.</returns>
     public string? Agent(string? named, SshConfigDefaults config)
     {
         string? agent = named ?? config.IdentityAgent;
@@ -49,7 +54,8 @@ internal sealed class SshPaths(SshEnvironment environment)
             : Expand(agent);
     }
 
-    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: the process directory is not PowerShell's location.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: the path is relative. Relative paths are rejected because the
+    /// process's working directory is not PowerShell's location.</exception>
     public string Expand(string path)
     {
         if (path == "~")

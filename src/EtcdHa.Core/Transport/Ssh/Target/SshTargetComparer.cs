@@ -3,9 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// Tells whether a connection to one target serves another: the same account on the same host, reached, verified and logged in to the same
-/// way. How long things may take does not count. Lists are compared by content, secrets by reference: who holds another secret logs in
-/// anew.
+/// Determines whether two targets can share a connection: they need the same account, host, route, host key verification and login
+/// settings. Timeouts are ignored. Lists are compared by content and secrets by reference, so a caller with another secret must log in
+/// again.
 /// </summary>
 internal sealed class SshTargetComparer : IEqualityComparer<ResolvedSshTarget>
 {

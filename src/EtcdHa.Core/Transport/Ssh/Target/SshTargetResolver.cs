@@ -4,34 +4,32 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
-/// <summary>Decides a host's SSH settings: its own target first, then the topology's, then ssh_config's, then OpenSSH's.</summary>
+/// <summary>
+/// Resolves a host's SSH settings. The order of precedence is the host's own target, the topology, ssh_config, and OpenSSH's defaults.
+/// </summary>
 internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? secrets = null)
 {
     private static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(30);
 
     private readonly SshPaths _paths = new(environment);
 
-    /// <param name="member">The member; without a target of its own, its address is used.</param>
+    /// <param name="member">The member. If the member has no SSH target, its address is used.</param>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
-    /// <exception cref="EtcdTopologyException">
-    /// <c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>; <c>SshFingerprintInvalid</c>: the policy is Pinned and the
-    /// fingerprint is missing or not <c>SHA256:…</c>; <c>SshJumpHostLoop</c>, <c>SshJumpHostNested</c>, <c>SshJumpHostsTooMany</c>: the
-    /// jump hosts lead nowhere.
-    /// </exception>
-    /// <exception cref="EtcdSshConfigException">
-    /// ssh_config is missing though it was named, cannot be read, is malformed, or asks for what is not supported: <c>SshConfigMissing</c>,
-    /// <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUndecided</c>,
-    /// <c>SshConfigUnsupported</c>.
-    /// </exception>
+    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>;
+    /// <c>SshFingerprintInvalid</c>: the policy is Pinned and the fingerprint is missing or not <c>SHA256:…</c>; <c>SshJumpHostLoop</c>,
+    /// <c>SshJumpHostNested</c>, <c>SshJumpHostsTooMany</c>: the chain of jump hosts is invalid.</exception>
+    /// <exception cref="EtcdSshConfigException">An explicitly named ssh_config is missing, or ssh_config is unreadable, malformed or uses
+    /// an unsupported feature: <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>,
+    /// <c>SshConfigInvalid</c>, <c>SshConfigMatchUndecided</c>, <c>SshConfigUnsupported</c>.</exception>
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTarget ?? new EtcdSshTarget(member.Address, null, null), topology.Ssh, member);
 
-    /// <summary>Decides how a host is reached that belongs to no topology.</summary>
-    /// <remarks>The same errors as for a member.</remarks>
+    /// <summary>Resolves the SSH settings of a host that belongs to no topology.</summary>
+    /// <remarks>Throws the same errors as the overload for a member.</remarks>
     public ResolvedSshTarget Resolve(EtcdSshTarget target) =>
         Resolve(target, new EtcdSshSettings(), target);
 
-    /// <summary>Decides how a host that is no member is reached, such as a control plane's.</summary>
+    /// <summary>Resolves the SSH settings of a host that is not a member, such as a control plane host.</summary>
     /// <inheritdoc cref="Resolve(EtcdMember, EtcdTopology)"/>
     public ResolvedSshTarget Resolve(EtcdSshTarget target, EtcdTopology topology) =>
         Resolve(target, topology.Ssh, target);
@@ -41,13 +39,13 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // A password belongs to a user: the command's goes with the command's user, never with the one a target names.
+        // A password belongs to one user. The command's password is used with the command's user name, never with the target's user name.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
         SshConfigDefaults config = SshConfigDefaults.Read(environment, own, chosenUser, hops is not null, _paths.Expand);
 
-        // A fingerprint is only ever given to pin a key: it decides unless the target itself says otherwise.
+        // A fingerprint implies the Pinned policy, unless the target itself sets another policy.
         EtcdHostKeyPolicy policy = own.HostKeyPolicy
             ?? (own.HostKeyFingerprint is not null ? EtcdHostKeyPolicy.Pinned
                 : shared.HostKeyPolicy ?? config.HostKeyPolicy ?? EtcdHostKeyPolicy.Strict);
@@ -85,7 +83,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         return target with { JumpHosts = JumpHosts(hops ?? config.JumpHosts ?? [], own, shared, forHops, path.Through(target, subject)) };
     }
 
-    // As ssh does it: only the first hop may have jump hosts of its own, since the others are reached through the hop before them.
+    // As in ssh, only the first hop may have its own jump hosts, because each later hop is reached through the previous hop.
     private List<ResolvedSshTarget> JumpHosts(
         IReadOnlyList<EtcdSshTarget> hops, EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, SshJumpPath path)
     {

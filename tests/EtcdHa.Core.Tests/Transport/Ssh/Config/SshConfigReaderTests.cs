@@ -45,7 +45,7 @@ public sealed class SshConfigReaderTests
     [InlineData("Match all host a", ":1:")]
     [InlineData("Include \"\"", ":1:")]
     [InlineData("HostName %p", ":1:")]
-    [InlineData("Include config", ":1: files are included more than 16 deep")]
+    [InlineData("Include config", ":1: Include is nested more than 16 levels")]
     public void A_line_that_is_wrong_is_refused_with_its_place(string text, string message)
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read(text).HostName);

@@ -18,14 +18,14 @@ public sealed class HostCertificateConnectTests
     [InlineData("-h -n 127.0.0.1", "@cert-authority %h %ca", "Trusted", null)]
     [InlineData("-h -n 127.0.0.1", "@cert-authority 127.0.0.1 %ca", "Trusted", null)]
     [InlineData("-h -n other,127.0.0.1", "@cert-authority * %ca\n%h %other", "Trusted", null)]
-    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", "SshHostCertificateInvalid", "it expired at 2021-01-01")]
-    [InlineData("-h -n 127.0.0.1 -V 20990101:20991231", "@cert-authority * %ca", "SshHostCertificateInvalid", "it is not valid before 2099-01-01")]
+    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate expired at 2021-01-01")]
+    [InlineData("-h -n 127.0.0.1 -V 20990101:20991231", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate is not valid before 2099-01-01")]
     [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %key", "Trusted", null)]
     [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %other", "SshHostKeyChanged", "known: ssh-ed25519")]
-    [InlineData("-h -n etcd-0", "@cert-authority * %ca", "SshHostCertificateInvalid", "it is for etcd-0, not for 127.0.0.1")]
-    [InlineData("-h -n 127.0.0.1", "@cert-authority * %other", "SshHostCertificateInvalid", "does not trust its CA")]
+    [InlineData("-h -n etcd-0", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate is for etcd-0, not for 127.0.0.1")]
+    [InlineData("-h -n 127.0.0.1", "@cert-authority * %other", "SshHostCertificateInvalid", "does not trust the CA")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %other\n%h %key", "Trusted", null)]
-    [InlineData("-n 127.0.0.1", "@cert-authority * %ca", "SshHostCertificateInvalid", "it is a user's certificate")]
+    [InlineData("-n 127.0.0.1", "@cert-authority * %ca", "SshHostCertificateInvalid", "is a user certificate")]
     [InlineData("-h -n 127.0.0.1 -O critical:odd=1", "@cert-authority * %ca", "SshHostCertificateInvalid", "the critical option 'odd'")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca\n@revoked * %ca", "SshHostKeyRevoked", "known:2")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca\n@revoked * %key", "SshHostKeyRevoked", "known:2")]
@@ -72,7 +72,7 @@ public sealed class HostCertificateConnectTests
         string known = KnownHosts(sshd, "@cert-authority * %ca");
 
         Assert.Equal("Trusted", await VerdictAsync(target with { KnownHostsFiles = [other] }, null));
-        Assert.Equal("SshHostCertificateInvalid", await VerdictAsync(target with { KnownHostsFiles = [known] }, "it expired"));
+        Assert.Equal("SshHostCertificateInvalid", await VerdictAsync(target with { KnownHostsFiles = [known] }, "the certificate expired"));
 
         Assert.EndsWith($"[127.0.0.1]:{sshd.Port} {sshd.PublicKey("host_ed25519")}\n", File.ReadAllText(other), StringComparison.Ordinal);
         Assert.Single(File.ReadAllLines(known));
@@ -102,7 +102,7 @@ public sealed class HostCertificateConnectTests
         SshExecResult result = await transport.ExecuteAsync("cat", new byte[1 << 20], Token);
 
         Assert.Equal((0, 1 << 20), (result.ExitStatus, result.Output.Length));
-        Assert.Equal("SshHostCertificateInvalid", await VerdictAsync(target, "it expired"));
+        Assert.Equal("SshHostCertificateInvalid", await VerdictAsync(target, "the certificate expired"));
     }
 
     [Fact]

@@ -67,18 +67,18 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
     [InlineData("@cert-authority *.example.com,etcd-? %ca", "-h -n other,etcd-*", null)]
     [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V always:20260601120001Z", null)]
     [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V 20260601120000Z:forever", null)]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V always:20260601120000Z", "it expired at 2026-06-01 12:00:00Z")]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V 20260601120001Z:forever", "it is not valid before 2026-06-01 12:00:01Z")]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-1,b", "it is for etcd-1, b, not for etcd-0")]
-    [InlineData("@cert-authority * %ca", "-h -n ETCD-0", "it is for ETCD-0, not for etcd-0")]
-    [InlineData("@cert-authority * %ca", "-h", "it names no host")]
-    [InlineData("@cert-authority * %ca", "-n etcd-0", "it is a user's certificate, not a host's")]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -O critical:odd=1", "it has the critical option 'odd', which no host's certificate may have")]
-    [InlineData("@cert-authority other %ca", "-h -n etcd-0", "known_hosts does not trust its CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("etcd-0 %ca", "-h -n etcd-0", "known_hosts does not trust its CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("@cert-authority * %key", "-h -n etcd-0", "known_hosts does not trust its CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("@cert-authority * %ca\n@revoked * %ca", "-h -n etcd-0", "known_hosts does not trust its CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("@cert-authority * %ca\n@revoked * %key", "-h -n etcd-0", "known_hosts does not trust its CA ssh-ed25519 %fp for [etcd-0]:2222")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V always:20260601120000Z", "the certificate expired at 2026-06-01 12:00:00Z")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V 20260601120001Z:forever", "the certificate is not valid before 2026-06-01 12:00:01Z")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-1,b", "the certificate is for etcd-1, b, not for etcd-0")]
+    [InlineData("@cert-authority * %ca", "-h -n ETCD-0", "the certificate is for ETCD-0, not for etcd-0")]
+    [InlineData("@cert-authority * %ca", "-h", "the certificate lists no host names")]
+    [InlineData("@cert-authority * %ca", "-n etcd-0", "the certificate is a user certificate, not a host certificate")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -O critical:odd=1", "the certificate has the critical option 'odd', which is not allowed in a host certificate")]
+    [InlineData("@cert-authority other %ca", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
+    [InlineData("etcd-0 %ca", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
+    [InlineData("@cert-authority * %key", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
+    [InlineData("@cert-authority * %ca\n@revoked * %ca", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
+    [InlineData("@cert-authority * %ca\n@revoked * %key", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
     public void A_certificate_counts_or_says_why_not(string known, string arguments, string? problem)
     {
         TestSshd sshd = fixture.Sshd;
@@ -103,7 +103,7 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
 
         check.Counts(certificate);
 
-        Assert.Equal("its CA signed it with ssh-rsa, which is not accepted", check.Problem);
+        Assert.Equal("the certificate is signed with ssh-rsa, which is not accepted", check.Problem);
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         File.AppendAllText(Known, new string('\n', KnownHostsStore.MaximumLength));
         EtcdSshHostKeyException error = Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target));
         Assert.Equal("SshKnownHostsUnreadable", error.ErrorId);
-        Assert.Contains("longer than 16 MiB", error.Message, StringComparison.Ordinal);
+        Assert.Contains("larger than 16 MiB", error.Message, StringComparison.Ordinal);
         Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/zero is Unix's");
         Assert.Equal("SshKnownHostsUnreadable", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target with { KnownHostsFiles = ["/dev/zero"] })).ErrorId);
     }
@@ -133,7 +133,7 @@ public sealed class KnownHostsStoreTests : IDisposable
 
         Assert.Contains("Could not find", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, $"etcd-0 {Right}\n");
-        Assert.Contains("line 1 is no public key", Unusable(), StringComparison.Ordinal);
+        Assert.Contains("line 1 is not a public key", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, "SSHKRL\n\0\0\0\0\u0001");
         Assert.Contains("KRL", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, $"# stolen\n{Right} etcd-0\n");

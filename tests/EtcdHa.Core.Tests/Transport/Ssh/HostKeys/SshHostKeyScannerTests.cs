@@ -115,10 +115,10 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
 
     [Theory]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca", EtcdSshHostKeyStatus.Known, null)]
-    [InlineData("-h -n 127.0.0.1", "@cert-authority * %user", EtcdSshHostKeyStatus.Unknown, "does not trust its CA")]
-    [InlineData("-h -n etcd-0", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid, "it is for etcd-0")]
-    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid, "it expired")]
-    [InlineData("-h -n 127.0.0.1", "@revoked * %ca", EtcdSshHostKeyStatus.Revoked, "does not trust its CA")]
+    [InlineData("-h -n 127.0.0.1", "@cert-authority * %user", EtcdSshHostKeyStatus.Unknown, "does not trust the CA")]
+    [InlineData("-h -n etcd-0", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid, "the certificate is for etcd-0")]
+    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid, "the certificate expired")]
+    [InlineData("-h -n 127.0.0.1", "@revoked * %ca", EtcdSshHostKeyStatus.Revoked, "does not trust the CA")]
     public async Task A_certificate_is_shown_with_its_CA_hosts_dates_and_whether_it_counts(string arguments, string known, EtcdSshHostKeyStatus status, string? problem)
     {
         await using TestSshd sshd = await TestSshd.StartAsync(one => ["HostCertificate " + one.Certify("host_ed25519", "ca", arguments.Split(' '))]);

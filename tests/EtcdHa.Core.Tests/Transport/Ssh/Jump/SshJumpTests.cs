@@ -82,7 +82,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
 
         EtcdSshException error = await Refused(Through(hop, Host), "SshJumpForwardingRefused");
 
-        Assert.StartsWith($"{hop.Target()} refuses to connect to 127.0.0.1:{Host.Port} ", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"The jump host {hop.Target()} refused to forward the connection to 127.0.0.1:{Host.Port}: ", error.Message, StringComparison.Ordinal);
         Assert.Contains("AllowTcpForwarding", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal($"127.0.0.1:{Host.Port}", error.Subject);
     }
@@ -150,7 +150,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         EtcdSshAuthenticationException[] errors = await Task.WhenAll(
             Enumerable.Range(0, 16).Select(_ => Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => _connector.ConnectAsync(target, Token))));
 
-        Assert.All(errors, error => Assert.Contains($"127.0.0.1:{hop.Port} refused to log in", error.Message, StringComparison.Ordinal));
+        Assert.All(errors, error => Assert.Contains($"127.0.0.1:{hop.Port} failed. Tried", error.Message, StringComparison.Ordinal));
         Assert.Equal(1, hop.LogCount("Connection from"));
     }
 

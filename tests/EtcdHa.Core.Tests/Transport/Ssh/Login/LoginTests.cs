@@ -90,7 +90,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         Assert.Contains(sshd.PathOf("no.sock"), error.Message, StringComparison.Ordinal);
         Assert.Contains("VERBOSE", _log.Text, StringComparison.Ordinal);
-        Assert.Contains("passed over: The ssh-agent at", _log.Text, StringComparison.Ordinal);
+        Assert.Contains("skipped a credential: The ssh-agent at", _log.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
         EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [] }, "SshAgentUnavailable");
 
-        Assert.Contains("it refuses", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the agent refused", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -157,9 +157,9 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         string alone = Certified(sshd, "alone");
 
         EtcdSshAuthenticationException error = await Refused(sshd.With(expired), "SshLoginRefused");
-        Assert.Contains($"The certificate '{expired}-cert.pub' ended: it was valid from 2020-01-01", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"The certificate '{expired}-cert.pub' has expired. It was valid from 2020-01-01", error.Message, StringComparison.Ordinal);
         Assert.Contains("is not valid yet: it is valid from 2090-01-0", (await Refused(sshd.With(early), "SshLoginRefused")).Message, StringComparison.Ordinal);
-        Assert.Contains("is a host's", (await Refused(sshd.With(hosts), "SshLoginRefused")).Message, StringComparison.Ordinal);
+        Assert.Contains("is a host certificate", (await Refused(sshd.With(hosts), "SshLoginRefused")).Message, StringComparison.Ordinal);
         Assert.Contains("is not an OpenSSH certificate", (await Refused(sshd.With(damaged), "SshLoginRefused")).Message, StringComparison.Ordinal);
         await Refused(sshd.With() with { CertificateFiles = [alone + "-cert.pub"] }, "SshCertificateWithoutKey");
         Assert.DoesNotContain("CERT", sshd.Log, StringComparison.Ordinal);

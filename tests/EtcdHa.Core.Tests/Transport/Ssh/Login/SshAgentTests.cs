@@ -51,13 +51,13 @@ public sealed class SshAgentTests
 
     [Theory]
     [InlineData(new byte[0], "empty")]
-    [InlineData(new byte[] { 5 }, "refuses")]
-    [InlineData(new byte[] { 6 }, "none that an ssh-agent gives")]
+    [InlineData(new byte[] { 5 }, "refused")]
+    [InlineData(new byte[] { 6 }, "not a valid ssh-agent message")]
     [InlineData(new byte[] { 12 }, "more than")]
     [InlineData(new byte[] { 12, 255, 255, 255, 255 }, "more than")]
     [InlineData(new byte[] { 12, 0, 0, 8, 1 }, "more than")]
-    [InlineData(new byte[] { 12, 0, 0, 8, 0 }, "cut short")]
-    [InlineData(new byte[] { 12, 0, 0, 0, 1, 255, 255, 255, 255 }, "cut short")]
+    [InlineData(new byte[] { 12, 0, 0, 8, 0 }, "truncated")]
+    [InlineData(new byte[] { 12, 0, 0, 0, 1, 255, 255, 255, 255 }, "truncated")]
     public void An_answer_that_is_none_says_how(byte[] answer, string says) =>
         Assert.Contains(says, Assert.Throws<FormatException>(() => SshAgentMessages.Identities(answer)).Message, StringComparison.Ordinal);
 
@@ -118,7 +118,7 @@ public sealed class SshAgentTests
         EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(agent.Socket).ListAsync(Token));
 
         // Not that it was cut short, which would be told after as much was asked for.
-        Assert.Contains("none that an ssh-agent gives", error.Message, StringComparison.Ordinal);
+        Assert.Contains("not a valid ssh-agent message", error.Message, StringComparison.Ordinal);
     }
 
     [Integration]
@@ -135,7 +135,7 @@ public sealed class SshAgentTests
         Assert.Equal("SshAgentUnavailable", error.ErrorId);
         if (start is null)
         {
-            Assert.Contains("did not answer within 0.2 seconds", error.Message, StringComparison.Ordinal);
+            Assert.Contains("did not respond within 0.2 seconds", error.Message, StringComparison.Ordinal);
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new SshAgent(agent.Socket, HangGuard.Never).ListAsync(stop.Token).Guarded());
         }
     }
