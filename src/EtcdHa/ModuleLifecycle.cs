@@ -4,8 +4,10 @@ using System.Runtime.Loader;
 
 namespace EtcdHa;
 
-/// <summary>Makes EtcdHa.Core and what it needs load in a private context while the module is imported, so that a session that already
-/// holds another SSH.NET, YamlDotNet or gRPC keeps its own and works.</summary>
+/// <summary>
+/// Loads EtcdHa.Core and its dependencies in a private load context, so that they do not conflict with other versions of SSH.NET,
+/// YamlDotNet or gRPC in the session.
+/// </summary>
 /// <remarks>PowerShell enumerates the exported types before it calls <see cref="OnImport"/>: no public type of this assembly may derive
 /// from, implement or hold a value-type field of a type of EtcdHa.Core.</remarks>
 public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssemblyCleanup
@@ -20,7 +22,7 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     /// <summary>Called by PowerShell for every runspace that removes the module. What is loaded stays loaded.</summary>
     public void OnRemove(PSModuleInfo psModuleInfo) => AssemblyLoadContext.Default.Resolving -= ResolveCore;
 
-    // The default context is asked for one name only: whatever else is missing in a session is none of our business.
+    // Resolve only EtcdHa.Core for the default context. Other missing assemblies do not belong to this module.
     private static Assembly? ResolveCore(AssemblyLoadContext context, AssemblyName name) =>
         name.Name == DependencyLoadContext.EntryAssembly ? DependencyLoadContext.Instance.LoadFromAssemblyName(name) : null;
 
@@ -28,17 +30,17 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     {
         public const string EntryAssembly = "EtcdHa.Core";
 
-        // One for the process: an assembly cannot be unloaded while any runspace uses it, and -Force imports the same one again.
+        // One context per process: an assembly cannot be unloaded while a runspace uses it, and Import-Module -Force reuses it.
         public static readonly DependencyLoadContext Instance = new();
 
         private static readonly string Folder =
             Path.Combine(Path.GetDirectoryName(typeof(ModuleLifecycle).Assembly.Location)!, "Dependencies");
 
-        // A package has some of them once more, compiled ahead of time for the kind of machine it was made on (ReadyToRun).
+        // A package also contains ReadyToRun builds of some dependencies, for the platform that it was built on.
         private static readonly string Compiled =
             Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
 
-        // What is not in the folder (.NET, PowerShell, EtcdHa.Model) is shared with the session: null falls back to the default context.
+        // Assemblies that are not in the folder (.NET, PowerShell, EtcdHa.Model) are shared: null falls back to the default context.
         protected override Assembly? Load(AssemblyName assemblyName)
         {
             string file = assemblyName.Name + ".dll";

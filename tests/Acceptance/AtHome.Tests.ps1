@@ -43,7 +43,7 @@ Describe 'Arguments' {
         "$($with.Ssh.JumpHost)" | Should -Be 'bastion'
         $with.Ssh.ConnectTimeout | Should -Be ([timespan]::FromSeconds(10))
         { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ User = 'ubuntu'; Colour = 'red' } } | Should -Throw '*Colour*'
-        { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile is no setting of a whole topology*'
+        { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile cannot be set for a whole topology*'
     }
 
     It 'a member without an address is refused with what to write' {

@@ -3,9 +3,11 @@ using System.Security;
 
 namespace EtcdHa.Async;
 
-/// <summary>The base of cmdlets that wait for something. A leaf overrides <c>ProcessRecordAsync</c> or <c>EndProcessingAsync</c> (or the
-/// synchronous <c>ProcessRecord</c>, to collect its input); the asynchronous ones run on the thread pool and reach PowerShell through their
-/// <see cref="IPipeline"/> only. Ctrl+C cancels their token and returns the prompt within 2 s.</summary>
+/// <summary>
+/// The base class of cmdlets that do asynchronous work. A derived class overrides <c>ProcessRecordAsync</c> or <c>EndProcessingAsync</c>,
+/// or the synchronous <c>ProcessRecord</c> to collect input. The asynchronous methods run on the thread pool and must call PowerShell only
+/// through <see cref="IPipeline"/>. Ctrl+C cancels their token and returns the prompt within 2 s.
+/// </summary>
 public abstract class AsyncCmdlet : PSCmdlet, IDisposable
 {
     // Neither source has a timer or a wait handle, so there is nothing to dispose, and Ctrl+C may race with the cmdlet's end.
@@ -21,17 +23,17 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Runs <c>EndProcessingAsync</c>.</summary>
     protected override void EndProcessing() => Run(EndProcessingAsync);
 
-    /// <summary>Called by PowerShell on Ctrl+C, on another thread. Returns at once.</summary>
+    /// <summary>Cancels the work without waiting. PowerShell calls this method on another thread after Ctrl+C.</summary>
     protected override void StopProcessing()
     {
-        // In this order: work that ends because it was cancelled must find the command stopped, or it would look like a failure.
+        // Mark the command as stopped first. Otherwise the cancelled work would be reported as a failure.
         _stop.Cancel();
 
-        // Asynchronously: a callback of the work that hangs must not hold whoever pressed Ctrl+C.
+        // Cancel asynchronously, so that a hanging cancellation callback cannot block Ctrl+C.
         _ = _work.CancelAsync();
     }
 
-    /// <summary>Called by PowerShell when the command has ended, also when the pipeline ended early. Cancels what is left.</summary>
+    /// <summary>Cancels any remaining work. PowerShell calls this method when the command ends, even if the pipeline ends early.</summary>
     public void Dispose()
     {
         Dispose(true);
@@ -41,23 +43,23 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Cancels the work's token; may be called more than once.</summary>
     protected virtual void Dispose(bool disposing) => _ = _work.CancelAsync();
 
-    /// <summary>Work before the first input object. Runs on the thread pool: reach PowerShell through <paramref name="pipeline"/>
-    /// only.</summary>
+    /// <summary>Runs before the first input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
     private protected virtual Task BeginProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Work for one input object. Runs on the thread pool: reach PowerShell through <paramref name="pipeline"/> only.</summary>
+    /// <summary>Runs for each input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
     private protected virtual Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Work after the last input object. Runs on the thread pool: reach PowerShell through <paramref name="pipeline"/>
-    /// only.</summary>
+    /// <summary>Runs after the last input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
     private protected virtual Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>True with -WhatIf, or <c>$WhatIfPreference</c>: for what is done without being asked about. Read on the pipeline thread
-    /// only.</summary>
+    /// <summary>
+    /// Whether -WhatIf or <c>$WhatIfPreference</c> is set. Use it for actions that do not call ShouldProcess. Read it only on the pipeline
+    /// thread.
+    /// </summary>
     private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
 
-    // PowerShell tells a host without a user by an exception of one of these kinds, or by having no user interface.
+    // A non-interactive PowerShell host either has no user interface or throws one of these exceptions.
     internal SecureString? AskSecret(string question)
     {
         try

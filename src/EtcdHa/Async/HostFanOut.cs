@@ -2,14 +2,16 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Async;
 
-/// <summary>Runs the same work for many hosts in parallel. Their rows come in the order of the input. A host that fails is a
-/// non-terminating error that names it; the others go on.</summary>
+/// <summary>
+/// Runs the same work on many hosts in parallel and writes the rows in input order. A failed host causes a non-terminating error that names
+/// the host, and the other hosts continue.
+/// </summary>
 internal static class HostFanOut
 {
-    /// <summary>The ThrottleLimit of cmdlets that are given none.</summary>
+    /// <summary>The default value of -ThrottleLimit.</summary>
     public const int DefaultThrottleLimit = 16;
 
-    /// <summary>Does the work for every item; ends when the last one has.</summary>
+    /// <summary>Runs the work for every item and waits until all items are done.</summary>
     public static async Task RunAsync<T>(
         IPipeline pipeline,
         string activity,
@@ -39,7 +41,7 @@ internal static class HostFanOut
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
-                    // A cancellation nobody asked for is a timeout that was not translated: an error of this host.
+                    // An unrequested cancellation is an untranslated timeout. Report it as an error of this host.
                     bool isTimeout = e is OperationCanceledException && !token.IsCancellationRequested;
                     Exception error = isTimeout ? new TimeoutException(e.Message, e) : e;
                     if (error is not OperationCanceledException)

@@ -2,11 +2,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Async;
 
-/// <summary>Where the work on one host writes its results and says what it does.</summary>
-/// <param name="write">Writes a row, at once or when its turn comes.</param>
+/// <summary>The output of the work on one host: results, log messages and progress.</summary>
+/// <param name="write">Writes a row, immediately or after the rows of earlier hosts.</param>
 internal sealed class HostOutput(IPipeline pipeline, IProgress<string> progress, Action<object> write)
 {
-    /// <summary>What is being done, to verbose and progress; what may surprise, to warning.</summary>
+    /// <summary>The log. Verbose messages also update the progress text.</summary>
     public OperationLog Log { get; } = new(
         text =>
         {

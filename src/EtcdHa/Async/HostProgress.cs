@@ -1,13 +1,15 @@
 namespace EtcdHa.Async;
 
-/// <summary>Progress of a command over many hosts: one activity for the command, one below it for each host at work. A host's texts are
-/// written at most ten times a second; its end always is.</summary>
-/// <param name="count">How many hosts; more may be started.</param>
+/// <summary>
+/// Shows the progress of a command on many hosts, with a parent activity and a child activity for each active host. A host's status is
+/// written at most ten times per second, but its completion is always written.
+/// </summary>
+/// <param name="count">The expected number of hosts. More can be started.</param>
 internal sealed class HostProgress(IPipeline pipeline, string activity, int count, TimeProvider clock, string unit = "hosts")
 {
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    // Any number will do that another command's progress is unlikely to use at the same time; children count on from it.
+    // An arbitrary ID that other commands are unlikely to use. Child activities use the IDs that follow it.
     private const int ParentId = 0x45544344;
 
     private readonly object _lock = new();
@@ -15,7 +17,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
     private int _done;
     private string? _doing;
 
-    /// <summary>Shows a host; disposing the result ends it.</summary>
+    /// <summary>Starts the activity of a host. Dispose the result to complete it.</summary>
     public Child Start(string host)
     {
         lock (_lock)
@@ -26,7 +28,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    /// <summary>Says what is done for all of them.</summary>
+    /// <summary>Sets the status text of the parent activity.</summary>
     public void Report(string doing)
     {
         lock (_lock)
@@ -48,7 +50,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    // Of one chosen host's removal the others are looked at, too.
+    // More hosts can start than expected: removing one member also inspects the other hosts.
     private void WriteParent()
     {
         int all = Math.Max(count, _started);

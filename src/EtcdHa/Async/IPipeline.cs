@@ -3,11 +3,13 @@ using System.Security;
 
 namespace EtcdHa.Async;
 
-/// <summary>The pipeline as asynchronous code sees it: safe from any thread, in the order of the calls. Writing returns at once; asking
-/// waits for the answer. After the command was stopped, writing does nothing and asking is cancelled.</summary>
+/// <summary>
+/// Thread-safe access to the PowerShell pipeline that keeps the order of the calls. Writes return immediately, and prompts wait for the
+/// answer. After the command is stopped, writes are ignored and prompts are cancelled.
+/// </summary>
 internal interface IPipeline
 {
-    /// <summary>Writes one object; a collection is written as it is, not unrolled.</summary>
+    /// <summary>Writes one object. A collection is not enumerated.</summary>
     void WriteObject(object? value);
 
     /// <summary>Writes objects one by one.</summary>
@@ -27,36 +29,37 @@ internal interface IPipeline
     /// <inheritdoc cref="Cmdlet.WriteWarning"/>
     void WriteWarning(string text);
 
-    /// <summary>Says what is done. Never a secret.</summary>
+    /// <summary>Writes a verbose message, which must not contain a secret.</summary>
     void WriteVerbose(string text);
 
-    /// <summary>Protocol detail. Never a secret.</summary>
+    /// <summary>Writes protocol details, which must not contain a secret.</summary>
     void WriteDebug(string text);
 
     /// <inheritdoc cref="Cmdlet.WriteInformation(InformationRecord)"/>
     void WriteInformation(InformationRecord record);
 
-    /// <summary>Writes progress. An activity still open when the command ends, in whatever way, is completed for the caller.</summary>
+    /// <summary>Writes progress. Activities that are still open when the command ends are completed automatically.</summary>
     void WriteProgress(ProgressRecord record);
 
-    /// <summary>Asks for -WhatIf and -Confirm, on the pipeline thread.</summary>
-    /// <param name="action">What would be done to it, in words; never content.</param>
+    /// <summary>Calls ShouldProcess on the pipeline thread, for -WhatIf and -Confirm.</summary>
+    /// <param name="action">A description of the action. It must not include file content.</param>
     Task<bool> ShouldProcessAsync(string target, string action);
 
-    /// <summary>Asks for -WhatIf and -Confirm in words of the caller's own, on the pipeline thread.</summary>
+    /// <summary>Calls ShouldProcess on the pipeline thread with a custom description, question and caption.</summary>
     Task<bool> ShouldProcessAsync(string description, string question, string caption);
 
-    /// <summary>Asks the user for a secret, on the pipeline thread; what is typed is not shown.</summary>
+    /// <summary>Prompts for a secret on the pipeline thread, without echoing the input.</summary>
     /// <param name="question">The question, without colon.</param>
-    /// <returns>The answer, empty when the user gives none; null when the host has nobody to ask.</returns>
+    /// <returns>The answer, which can be empty; null if the PowerShell host is not interactive.</returns>
     Task<SecureString?> AskSecretAsync(string question);
 
-    /// <summary>Runs a command of the user's own on the pipeline thread: a script block, or a program's or function's name. What it writes
-    /// is verbose text.</summary>
-    /// <returns>Null; or why it failed: it threw, or a program ended with another exit code than 0.</returns>
+    /// <summary>
+    /// Runs a user-supplied script block, program or function on the pipeline thread. Its output is written as verbose text.
+    /// </summary>
+    /// <returns>Null on success. Otherwise, the error that the command threw or its nonzero exit code.</returns>
     Task<string?> CallAsync(object command, string argument);
 
-    /// <summary>Ends the command with an error, from wherever it is called.</summary>
+    /// <summary>Ends the command with a terminating error. Can be called from any thread.</summary>
     [DoesNotReturn]
     void ThrowTerminatingError(ErrorRecord error);
 }

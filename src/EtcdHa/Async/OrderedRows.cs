@@ -1,14 +1,16 @@
 namespace EtcdHa.Async;
 
-/// <summary>Writes the rows of hosts that are worked on together in the order of the input, each as soon as those before it are done: so
-/// two runs can be compared.</summary>
+/// <summary>
+/// Writes the rows of parallel hosts in input order, so that the output of two runs can be compared. A host's rows are written as soon as
+/// all earlier hosts are done.
+/// </summary>
 internal sealed class OrderedRows(IPipeline pipeline, int hosts)
 {
     private readonly List<object>[] _waiting = [.. Enumerable.Range(0, hosts).Select(_ => new List<object>())];
     private readonly bool[] _ended = new bool[hosts];
     private int _turn;
 
-    /// <param name="host">The host's place in the input.</param>
+    /// <param name="host">The index of the host in the input.</param>
     public void Write(int host, object row)
     {
         lock (_waiting)
@@ -24,7 +26,7 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
         }
     }
 
-    /// <summary>No more rows come of a host.</summary>
+    /// <summary>Marks a host as done and writes the rows that were waiting for it.</summary>
     public void End(int host)
     {
         lock (_waiting)

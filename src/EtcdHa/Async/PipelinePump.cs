@@ -9,11 +9,11 @@ namespace EtcdHa.Async;
 
 /// <summary>Runs asynchronous work on the thread pool while the pipeline thread carries out, in order, every PowerShell call the work
 /// makes. PowerShell allows these calls on the pipeline thread only.</summary>
-/// <param name="work">Cancelled when the work shall end, for whatever reason.</param>
+/// <param name="work">Cancelled when the work must stop, for any reason.</param>
 /// <param name="stop">Cancelled by Ctrl+C. Only the pump listens to it, so no callback of the work can delay it.</param>
 internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
 {
-    /// <summary>How long work may go on after Ctrl+C: the prompt is promised within 2 s.</summary>
+    /// <summary>How long the work can continue after Ctrl+C. The prompt must return within 2 s.</summary>
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1.5);
 
     /// <summary>How long work may clean up after the pipeline ended early (an error, Select-Object -First).</summary>
@@ -24,7 +24,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private const int WaitActivityId = 0x45544343;
 
-    // Null: the work has ended. Never disposed: work left behind may still look at it.
+    // A null item means that the work has ended. The collection is never disposed, because abandoned work can still use it.
     private readonly BlockingCollection<Action?> _calls = [];
     private readonly Dictionary<int, ProgressRecord> _openActivities = [];
     private readonly long _start = Stopwatch.GetTimestamp();
@@ -140,9 +140,9 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private Task<T> Ask<T>(Func<T> question)
     {
-        // Asynchronous continuations: the work must not go on inside the pipeline thread.
+        // Run continuations asynchronously, so that the work does not continue on the pipeline thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        // A question nobody will answer any more ends with the work's cancellation.
+        // If the work is cancelled, cancel the prompt too, because it will never be answered.
         CancellationTokenRegistration registration = work.Token.Register(() => answer.TrySetCanceled(work.Token));
         Post(() =>
         {
@@ -163,7 +163,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         return answer.Task;
     }
 
-    // The work is told to end and given time to clean up. What does not end is left behind, observed, with its calls refused.
+    // Cancels the work and gives it time to clean up. Work that does not stop is abandoned: its exception is observed and its pipeline
+    // calls are ignored.
     private void EndEarly(Task task)
     {
         // Asynchronously: a callback that hangs (a socket that will not close) must not hold the pipeline thread.
@@ -222,7 +223,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (OperationCanceledException e)
         {
-            // Nobody asked for it: an inner timeout that was not translated. To say nothing would look like success.
+            // An unrequested cancellation is an untranslated timeout. Report it, or the command would appear to have succeeded.
             cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)

@@ -8,6 +8,6 @@ internal sealed class PipelineSecretPrompt(IPipeline pipeline) : ISshSecretPromp
 {
     /// <inheritdoc/>
     public Task<SecureString?> AskPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken) =>
-        pipeline.AskSecretAsync(isRepeated ? $"That was wrong. Passphrase of {keyPath}" : $"Passphrase of {keyPath}")
+        pipeline.AskSecretAsync(isRepeated ? $"Wrong passphrase. Passphrase of {keyPath}" : $"Passphrase of {keyPath}")
             .WaitAsync(cancellationToken);
 }

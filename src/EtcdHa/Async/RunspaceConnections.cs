@@ -4,12 +4,14 @@ using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Async;
 
-/// <summary>The SSH connections of the pipeline that runs in a runspace. PowerShell begins all cmdlets of a pipeline before the first one
-/// works, and disposes of all of them at its end, however it ends: leases taken in BeginProcessing and returned in Dispose overlap for as
-/// long as the pipeline lasts, and for no longer. Pipelines inside it share its connections.</summary>
+/// <summary>
+/// The SSH connections that the cmdlets of a pipeline share, including nested pipelines. PowerShell begins all cmdlets before it processes
+/// input, and always disposes them when the pipeline ends. Each cmdlet takes a lease in BeginProcessing and returns it in Dispose, so the
+/// connections last exactly as long as the pipeline.
+/// </summary>
 internal static class RunspaceConnections
 {
-    // A runspace runs one pipeline at a time, with others inside; several runspaces of a process share nothing.
+    // A runspace runs one top-level pipeline at a time. Runspaces do not share connections.
     private static readonly ConditionalWeakTable<Runspace, SshConnectionLeases> Leases = [];
 
     /// <summary>Takes a cmdlet's lease. Called on the pipeline thread.</summary>

@@ -3,17 +3,18 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Lets a parameter of <see cref="TimeSpan"/> also take durations as kubeadm writes them, such as <c>8760h</c> or <c>1h30m</c>,
-/// and days, <c>365d</c>. A bare number is never ticks of 100 ns, as PowerShell would take it: seconds where a parameter says so, else
-/// refused.</summary>
+/// <summary>
+/// Lets a <see cref="TimeSpan"/> parameter accept kubeadm durations, such as <c>8760h</c> or <c>1h30m</c>, and days, such as <c>365d</c>. A
+/// number without a unit means seconds if the parameter allows that, and is refused otherwise. PowerShell would read it as ticks of 100 ns.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public class DurationTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>Whether a number without a unit means seconds.</summary>
     private protected virtual bool BareIsSeconds => false;
 
-    /// <summary>Translates kubeadm's form and .NET's, <c>d.hh:mm:ss</c>; a TimeSpan stays as it is.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">A number without a unit, or a text of neither form.</exception>
+    /// <summary>Parses a kubeadm duration or the .NET format <c>d.hh:mm:ss</c>. Returns a TimeSpan unchanged.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">The argument is a number without a unit, or is not a duration.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         object? value = inputData.Unwrapped();
@@ -22,7 +23,7 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // An unquoted 10s is a number to PowerShell (s: a short); converted to a string, an argument is again what was typed.
+        // PowerShell parses an unquoted 10s as a number (the suffix s means Int16). Converting it to a string returns the typed text.
         string text = LanguagePrimitives.ConvertTo<string>(inputData).Trim();
         if (GoDuration.TryParse(text, out TimeSpan duration))
         {

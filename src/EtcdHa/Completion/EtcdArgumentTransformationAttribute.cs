@@ -4,13 +4,14 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Lets a parameter of <see cref="EtcdNameValue"/> also take hashtables, <c>@{ 'quota-backend-bytes' = 8GB }</c>, and flags as
-/// they stand on a command line, with their dashes; one without a value is on.</summary>
+/// <summary>
+/// Lets an <see cref="EtcdNameValue"/> parameter accept hashtables, such as <c>@{ 'quota-backend-bytes' = 8GB }</c>, and command-line flags
+/// with dashes. A flag without a value is set to true.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Makes one argument of each text and of each entry of a hashtable; anything else is left to PowerShell's
-    /// conversion.</summary>
+    /// <summary>Creates an argument from each string and each hashtable entry. PowerShell converts any other input.</summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         object? value = inputData.Unwrapped();
@@ -21,7 +22,7 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
 
     private static IEnumerable<object?> Arguments(object? item) => item.Unwrapped() switch
     {
-        // Of ConvertFrom-Json.
+        // An object from ConvertFrom-Json.
         PSCustomObject when item is PSObject { Properties: var row } && row["Name"] is { Value: string name }
             => [new EtcdNameValue(name, Text(row["Value"]?.Value))],
         string text => [new EtcdNameValue(text.TrimStart('-') + (text.Contains('=', StringComparison.Ordinal) ? "" : "=true"))],
@@ -36,7 +37,7 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
         bool flag => flag ? "true" : "false",
         TimeSpan time => GoDuration.Format(time),
         IEnumerable and not string
-            => throw new ArgumentTransformationMetadataException("An argument has one value: give it again for each."),
+            => throw new ArgumentTransformationMetadataException("An argument takes only one value. Repeat the argument for each value."),
         var other => Convert.ToString(other, CultureInfo.InvariantCulture) ?? "",
     };
 }

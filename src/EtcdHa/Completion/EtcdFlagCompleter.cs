@@ -4,7 +4,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes an extra argument of etcd, up to its <c>=</c>: every flag that the newest etcd has.</summary>
+/// <summary>Completes the name of an extra etcd argument, including the <c>=</c>, from the flags of the newest etcd.</summary>
 public sealed class EtcdFlagCompleter : ValueCompleter
 {
     private protected override string Typed(string word) => word.TrimStart('-');

@@ -7,8 +7,10 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class EtcdVariableTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Makes one variable of each entry; a hashtable of one variable's properties, and anything else, is left to PowerShell's
-    /// conversion.</summary>
+    /// <summary>
+    /// Creates a variable from each hashtable entry. PowerShell converts any other input, including a hashtable of one variable's
+    /// properties.
+    /// </summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is IDictionary map && !map.Contains(nameof(EtcdEnvironmentVariable.Name))
             ? map.Cast<DictionaryEntry>()

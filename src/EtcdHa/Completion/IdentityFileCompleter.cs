@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a private key file: those of <c>~/.ssh</c> that have their public half beside them.</summary>
+/// <summary>Completes the private key files in <c>~/.ssh</c> that have a matching .pub file.</summary>
 public sealed class IdentityFileCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

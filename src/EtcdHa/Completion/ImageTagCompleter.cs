@@ -4,13 +4,14 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes an etcd image tag: those kubeadm has used, newest first; for a Kubernetes version given beside it, that
-/// minor's.</summary>
+/// <summary>
+/// Completes the etcd image tags that kubeadm has used, newest first. With -KubernetesVersion, offers the tags of that minor version.
+/// </summary>
 public sealed class ImageTagCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
         => (Releases.Given(bound) is { } given ? [given] : KubernetesReleases.All.Reverse())
             .SelectMany(release => release.EtcdTags.Reverse()
-                .Select(tag => (tag.Tag, $"kubeadm's from Kubernetes {release}.{tag.FromPatch} on")))
+                .Select(tag => (tag.Tag, $"kubeadm's default since Kubernetes {release}.{tag.FromPatch}")))
             .Concat(EtcdAdvisories.Recommended.Select(version => ($"{version}-0", "has no known advisory")));
 }

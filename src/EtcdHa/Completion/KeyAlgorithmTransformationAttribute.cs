@@ -8,7 +8,7 @@ namespace EtcdHa.Completion;
 public sealed class KeyAlgorithmTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>Translates kubeadm's name; the enum's own names and values are left to PowerShell's conversion.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">A text that is neither.</exception>
+    /// <exception cref="ArgumentTransformationMetadataException">The string is neither a kubeadm name nor an enum name.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         if (inputData.Unwrapped() is not string text)

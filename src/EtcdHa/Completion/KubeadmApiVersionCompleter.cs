@@ -4,7 +4,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a kubeadm API version, newest first; those that kubeadm of a Kubernetes version given beside it reads.</summary>
+/// <summary>Completes kubeadm API versions, newest first. With -KubernetesVersion, offers only those that this version supports.</summary>
 public sealed class KubeadmApiVersionCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

@@ -6,13 +6,12 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Refuses fields that no KubeletConfiguration can be given here while the parameters are bound, before any host is
-/// asked.</summary>
+/// <summary>Validates KubeletConfiguration fields during parameter binding, before any host is contacted.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Gives the hashtable back as it is.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">A field is one of the procedure's own, or is none.</exception>
+    /// <summary>Validates the hashtable and returns it unchanged.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">A field is reserved by EtcdHa or is not a valid field.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         if (inputData.Unwrapped() is IDictionary fields)
@@ -30,7 +29,7 @@ public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
         return inputData;
     }
 
-    /// <summary>The fields as a JSON object, in which a topology keeps them; null: none.</summary>
+    /// <summary>Returns the fields as the JSON object that a topology stores, or null if there are none.</summary>
     internal static string? Text(IDictionary? fields) => fields is null or { Count: 0 } ? null : Node(fields)!.ToJsonString();
 
     private static JsonNode? Node(object? value) => value.Unwrapped() switch

@@ -4,8 +4,10 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a Kubernetes version, with or without the <c>v</c>: for every minor EtcdHa knows, newest first, the newest patch it
-/// was checked against.</summary>
+/// <summary>
+/// Completes a Kubernetes version, with or without the <c>v</c>. Offers the newest verified patch release of each known minor version,
+/// newest first.
+/// </summary>
 public sealed class KubernetesVersionCompleter : ValueCompleter
 {
     private protected override string Typed(string word) => word.Length == 0 ? "" : "v" + word.TrimStart('v', 'V');

@@ -3,18 +3,20 @@ using System.Reflection;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Lets a parameter also take what the New- cmdlet of its type takes: a hashtable of that cmdlet's parameters, <c>@{ Name =
-/// 'infra0'; Address = '10.0.0.6' }</c>.</summary>
+/// <summary>
+/// Lets a parameter accept a hashtable of parameters for the New- cmdlet of its type, such as
+/// <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
 {
-    /// <summary>Makes the object of each hashtable; anything else is left to PowerShell's conversion.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The cmdlet refuses them.</exception>
+    /// <summary>Creates an object from each hashtable. PowerShell converts any other input.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the parameters.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Made) : Made(inputData);
 
-    /// <summary>What a cmdlet makes of a hashtable of its parameters, or of an object that is piped into it.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">It refuses them.</exception>
+    /// <summary>Runs a cmdlet with a hashtable of parameters or a piped object, and returns its result.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the input.</exception>
     internal static object Make(Type cmdlet, IDictionary parameters, object? input = null)
     {
         if (input is null && cmdlet.GetProperties().FirstOrDefault(p => IsMissing(p, parameters)) is { Name: { } missing })
@@ -36,11 +38,14 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
         }
     }
 
-    /// <summary>An error as a transformation may throw it. PowerShell shows no recommendation of such: it stands in the text.</summary>
+    /// <summary>
+    /// Wraps an error in the exception type for transformations. The message includes the recommended action, because PowerShell does not
+    /// show it for this type.
+    /// </summary>
     internal static ArgumentTransformationMetadataException Refusal(Exception cause) => new(
         cause is EtcdHaException { RecommendedAction: { } action } ? $"{cause.Message.TrimEnd('.')}. {action}" : cause.Message, cause);
 
-    // PowerShell would ask for it.
+    // Detect a missing mandatory parameter here, because PowerShell would prompt for it.
     private static bool IsMissing(PropertyInfo parameter, IDictionary given)
     {
         string[] names = [parameter.Name, .. parameter.GetCustomAttribute<AliasAttribute>()?.AliasNames ?? []];

@@ -5,8 +5,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a member by its name: of the topology given, by parameter or at the beginning of the pipeline, else of those in the
-/// current folder.</summary>
+/// <summary>
+/// Completes member names from the topology in -Topology or at the start of the pipeline. Falls back to the topologies in the current
+/// folder.
+/// </summary>
 public sealed class MemberCompleter : ValueCompleter
 {
     private const int MostFiles = 50;
@@ -49,7 +51,7 @@ public sealed class MemberCompleter : ValueCompleter
         return shell.AddScript(script).AddArgument(argument).Invoke().FirstOrDefault()?.BaseObject;
     }
 
-    // Other YAML files lie there, too.
+    // Skip YAML files that are not topologies.
     private static IEnumerable<EtcdTopology> Read(IEnumerable<string> files)
     {
         foreach (string file in files.Where(File.Exists))

@@ -3,7 +3,9 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a host that may be a member's, as a control plane or a jump host is not: the topology's come first.</summary>
+/// <summary>
+/// Completes a host for parameters that accept a member's host. The members' hosts are listed before those in the SSH configuration.
+/// </summary>
 public sealed class MemberHostCompleter : SshHostCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

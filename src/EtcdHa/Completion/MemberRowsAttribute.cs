@@ -4,20 +4,22 @@ using EtcdHa.Commands;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Lets a parameter of members also take what New-EtcdMember takes: hashtables of its parameters, and objects with properties of
-/// their names, such as the rows of Import-Csv.</summary>
+/// <summary>
+/// Lets a member parameter accept the input of New-EtcdMember: hashtables of its parameters, and objects with matching properties, such as
+/// rows from Import-Csv.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // PowerShell passes over an object of a pipeline that cannot be bound, and the cluster would have a member less. So what New-EtcdMember
-    // refuses is bound as a member that is none, and the cmdlet asks.
+    // PowerShell skips a piped object that it cannot bind, which would silently drop a member. An invalid row is therefore bound as a
+    // placeholder member, and the cmdlet gets its error from RefusalOf.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
-    /// <summary>Makes the member of each hashtable and row; anything else is left to PowerShell's conversion.</summary>
+    /// <summary>Creates a member from each hashtable and row. PowerShell converts any other input.</summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Made) : Made(inputData);
 
-    /// <summary>Why a member is none; null when it is one.</summary>
+    /// <summary>Returns the error of a placeholder member, or null for a valid member.</summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
 
     private static object? Made(object? item)

@@ -3,7 +3,7 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a container runtime's endpoint: where the runtimes listen by default.</summary>
+/// <summary>Completes the default endpoints of the container runtimes.</summary>
 public sealed class RuntimeEndpointCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command) =>

@@ -15,6 +15,6 @@ public class SshHostCompleter : ValueCompleter
             .Where(words => words is [var keyword, ..] && keyword.Equals("Host", StringComparison.OrdinalIgnoreCase))
             .SelectMany(words => words.Skip(1))
             .Where(name => name.IndexOfAny(['*', '?', '!', '#']) < 0)
-            .Select(name => (name, "Host of ~/.ssh/config"));
+            .Select(name => (name, "Host in ~/.ssh/config"));
     }
 }

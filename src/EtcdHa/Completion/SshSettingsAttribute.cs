@@ -8,8 +8,9 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Makes settings of a hashtable; anything else is left to PowerShell's conversion.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">New-EtcdSshTarget refuses it, or it holds a secret.</exception>
+    /// <summary>Creates SSH settings from a hashtable. PowerShell converts any other input.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">New-EtcdSshTarget rejects the hashtable, or the hashtable contains a
+    /// secret.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         if (inputData.Unwrapped() is not IDictionary given)
@@ -17,7 +18,7 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // Any host's.
+        // New-EtcdSshTarget requires a host name, so pass a placeholder.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
         var target = (EtcdSshTarget)MadeByAttribute.Make(typeof(NewEtcdSshTargetCommand), parameters);
         (string Name, object? Value)[] own =
@@ -28,8 +29,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
         ];
         return own.FirstOrDefault(o => o.Value is not null) is { Name: { } name }
             ? throw new ArgumentTransformationMetadataException(
-                $"{name} is no setting of a whole topology. A member's SshTarget takes it; secrets are also taken by the cmdlets that "
-                    + "connect.")
+                $"{name} cannot be set for a whole topology. Set it in a member's SshTarget, or pass a secret to the cmdlet that "
+                + "connects.")
             : new EtcdSshSettings(target);
     }
 }

@@ -3,8 +3,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Lets a parameter of <see cref="EtcdTopology"/> also take the path of a topology file, and says what to do with an object that
-/// came out of Export-Clixml, a job or remoting.</summary>
+/// <summary>
+/// Lets an <see cref="EtcdTopology"/> parameter accept the path of a topology file. Reports a helpful error for a deserialized object from
+/// Export-Clixml, a job or remoting.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TopologyTransformationAttribute : ArgumentTransformationAttribute
 {
@@ -20,8 +22,8 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     /// file.</summary>
     public bool OtherIsYamlFile { get; set; }
 
-    /// <summary>Reads the file that a text or a FileInfo names; anything else is left to PowerShell's conversion.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The file is no topology, or the object is only its texts.</exception>
+    /// <summary>Reads the topology file that a string or FileInfo names. PowerShell converts any other input.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">The file is not a topology, or the object is deserialized.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         try

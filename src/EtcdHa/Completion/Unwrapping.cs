@@ -2,6 +2,6 @@ namespace EtcdHa.Completion;
 
 internal static class Unwrapping
 {
-    /// <summary>The value itself: PowerShell hands most of them over in a PSObject.</summary>
+    /// <summary>Returns the base object of a PSObject, or any other value unchanged.</summary>
     public static object? Unwrapped(this object? value) => value is PSObject wrapped ? wrapped.BaseObject : value;
 }

@@ -3,10 +3,10 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a parameter whose values are known; where none fits, PowerShell offers files.</summary>
+/// <summary>The base class of completers for parameters with known values. If no value matches, PowerShell offers file names.</summary>
 public abstract class ValueCompleter : IArgumentCompleter
 {
-    /// <summary>The values that begin with what was typed.</summary>
+    /// <summary>Returns the values that start with the typed text.</summary>
     public IEnumerable<CompletionResult> CompleteArgument(
         string commandName, string parameterName, string wordToComplete, CommandAst commandAst, IDictionary fakeBoundParameters)
     {
@@ -20,9 +20,9 @@ public abstract class ValueCompleter : IArgumentCompleter
         ];
     }
 
-    /// <summary>What was typed, as the values write it.</summary>
+    /// <summary>Normalizes the typed text to the format of the values.</summary>
     private protected virtual string Typed(string word) => word;
 
-    /// <summary>All values, in the order to offer them, each with what to know of it.</summary>
+    /// <summary>Returns all values in display order, each with its tooltip.</summary>
     private protected abstract IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command);
 }

@@ -4,13 +4,13 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Errors;
 
-/// <summary>The one place where ErrorRecords are made.</summary>
+/// <summary>Creates all ErrorRecords of the module.</summary>
 internal static class ErrorRecords
 {
-    /// <summary>The id of an exception that is none of EtcdHa's own: a defect, or a fault of the workstation.</summary>
+    /// <summary>The error ID for an exception that EtcdHa does not define, which indicates a bug or a problem on the workstation.</summary>
     public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
 
-    /// <summary>What is wrong with a file, folder or plan: there the exception's class does not tell.</summary>
+    /// <summary>The categories of file, folder and plan errors, whose exception type does not determine the category.</summary>
     internal static readonly IReadOnlyDictionary<EtcdError, ErrorCategory> Categories =
         new Dictionary<EtcdError, ErrorCategory>
         {
@@ -52,9 +52,9 @@ internal static class ErrorRecords
             [EtcdError.TopologyFileUnwritable] = ErrorCategory.WriteError,
         };
 
-    /// <summary>The record of an exception. A cancellation is not an error: it is thrown on.</summary>
-    /// <param name="target">The member, host or path worked on; the exception's own subject goes before it.</param>
-    /// <param name="place">The host or file worked on: the shown message names it when the exception's own does not.</param>
+    /// <summary>Creates the ErrorRecord for an exception. Rethrows a cancellation, which is not an error.</summary>
+    /// <param name="target">The member, host or path that was processed. The exception's Subject takes precedence.</param>
+    /// <param name="place">The host or file that was processed. It is prepended to a message that does not already name it.</param>
     public static ErrorRecord From(Exception exception, object? target, string? place = null)
     {
         if (exception is AggregateException { InnerExceptions: [{ } only] })
@@ -81,7 +81,7 @@ internal static class ErrorRecords
             ? Record(own, own.ErrorId, Category(own), own.Subject ?? target, place, own.RecommendedAction)
             : Record(exception, UnexpectedErrorId, ErrorCategory.NotSpecified, target, place, string.Format(
                 CultureInfo.InvariantCulture,
-                "This is a defect of EtcdHa or a fault of this machine ({0}). Get-Error shows where it came from.",
+                "This is a bug in EtcdHa or a problem on this machine ({0}). Run Get-Error to see where it occurred.",
                 exception.GetType().FullName));
     }
 

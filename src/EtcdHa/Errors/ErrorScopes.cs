@@ -2,7 +2,7 @@ using EtcdHa.Async;
 
 namespace EtcdHa.Errors;
 
-/// <summary>How far an error of EtcdHa's own reaches.</summary>
+/// <summary>Reports EtcdHa exceptions as terminating or non-terminating errors.</summary>
 internal static class ErrorScopes
 {
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
@@ -17,7 +17,7 @@ internal static class ErrorScopes
         cmdlet.ThrowTerminatingError(error);
     }
 
-    /// <summary>Does work without which the command cannot go on: its error ends the command.</summary>
+    /// <summary>Runs required work and reports its failure as a terminating error.</summary>
     public static void Require(this Cmdlet cmdlet, object? target, Action work, string? place = null)
     {
         try
@@ -30,7 +30,7 @@ internal static class ErrorScopes
         }
     }
 
-    /// <summary>Does one of several things: its error is told, and the others are done.</summary>
+    /// <summary>Runs work and reports its failure as a non-terminating error, so that the command continues.</summary>
     public static void Attempt(this Cmdlet cmdlet, object? target, Action work, string? place = null)
         => Attempt(cmdlet.WriteError, target, work, place);
 

@@ -1,10 +1,12 @@
 namespace EtcdHa.Paths;
 
-/// <summary>Turns the paths a user gives into absolute ones of the file system. Relative paths start at <c>$PWD</c>, which is not the
-/// process's directory. Called on the pipeline thread.</summary>
+/// <summary>
+/// Converts user-supplied paths to absolute file system paths. Relative paths start at <c>$PWD</c>, which differs from the process's
+/// working directory. Call these methods on the pipeline thread.
+/// </summary>
 internal static class FilePaths
 {
-    /// <summary>The existing files and folders a <c>-Path</c> or <c>-LiteralPath</c> means.</summary>
+    /// <summary>Returns the existing files and folders that a <c>-Path</c> or <c>-LiteralPath</c> value matches.</summary>
     /// <param name="path">The path; with wildcards unless <paramref name="literal"/>.</param>
     /// <exception cref="EtcdStagingException"><c>PathNotFound</c> or <c>PathNotFileSystem</c>.</exception>
     public static IReadOnlyList<string> Existing(PSCmdlet cmdlet, string path, bool literal)
@@ -31,11 +33,11 @@ internal static class FilePaths
         }
     }
 
-    /// <summary>The one absolute path of a file or folder that need not exist yet; nothing in it is a wildcard.</summary>
+    /// <summary>Returns the absolute path of a file or folder that does not need to exist. Wildcards are not expanded.</summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string New(PSCmdlet cmdlet, string path)
     {
-        // A file's content in the place of its path, perhaps a private key: it is not shown.
+        // The user may have passed a file's content, such as a private key, instead of its path. Do not show it in the error.
         if (path.Any(char.IsControl))
         {
             throw NotFileSystem($"(a text of {path.Split('\n').Length} lines)", null);
@@ -53,11 +55,11 @@ internal static class FilePaths
         }
     }
 
-    /// <summary>Writes a file to the pipeline as Get-Item does, with what PowerShell adds to it.</summary>
+    /// <summary>Writes a file to the pipeline as Get-Item does, including PowerShell's provider properties.</summary>
     public static void Write(PSCmdlet cmdlet, string path)
         => cmdlet.WriteObject(cmdlet.InvokeProvider.Item.Get([path], force: true, literalPath: true), enumerateCollection: true);
 
-    /// <summary>Refuses a path that is given and not there.</summary>
+    /// <summary>Throws if a path is specified but does not exist.</summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFound</c> or <c>PathNotFileSystem</c>.</exception>
     public static void RequireExisting(PSCmdlet cmdlet, string? path)
     {
@@ -67,11 +69,11 @@ internal static class FilePaths
         }
     }
 
-    /// <summary>The same; null stays null.</summary>
+    /// <summary>Returns the absolute path, or null if the path is null.</summary>
     /// <inheritdoc cref="New(PSCmdlet, string)"/>
     public static string? NewOrNull(PSCmdlet cmdlet, string? path) => path is null ? null : New(cmdlet, path);
 
-    /// <summary>The same for several; null stays null.</summary>
+    /// <summary>Returns the absolute paths, or null if the array is null.</summary>
     /// <inheritdoc cref="New(PSCmdlet, string)"/>
     public static string[]? New(PSCmdlet cmdlet, string[]? paths) => paths?.Select(path => New(cmdlet, path)).ToArray();
 

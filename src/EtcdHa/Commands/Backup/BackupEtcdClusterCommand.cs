@@ -6,36 +6,38 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Saves a running cluster's data, proves that it is whole and the members' own, and puts beside it what the cluster can be built
-/// from again.</summary>
+/// <summary>Creates a verified backup of a running cluster: a snapshot and the configuration that a restore needs.</summary>
 /// <remarks>
-/// <para>The leader gives the data, or the member that is named; where one fails midway, the next one is asked. The file is what etcdctl
-/// snapshot save writes, and etcdctl or etcdutl snapshot restore takes it. Every byte is checked, and the members are asked for their own
-/// hash of the same revision. Nothing on the hosts is changed.</para>
-/// <para>Beside NAME.db lies the folder NAME.cluster: topology, the CA's certificate, each member's manifest as it is on its host, the
-/// images with their digests, and who the members were. There is no private key in it: keep the CA's key, and a Kubernetes
-/// EncryptionConfiguration, elsewhere and as safely. A backup is there whole or not at all.</para>
-/// <para>A backup holds every secret of the cluster. Only you can read its files; Protect-EtcdSnapshot encrypts one before it
-/// leaves.</para>
-/// <para>Without a quorum a backup is taken all the same, with a warning: a member that was cut off has old data.</para>
+/// <para>The cmdlet downloads a snapshot from the leader, or from the member that -Member names. If the download fails, it tries the next
+/// member. It verifies the whole file and compares its hash with the members' hash of the same revision. Nothing on the hosts is
+/// changed.</para>
+/// <para>The file has the format of etcdctl snapshot save, so etcdctl and etcdutl snapshot restore accept it.</para>
+/// <para>The folder NAME.cluster is written next to NAME.db. It contains the topology, the CA certificate, each member's manifest from its
+/// host, the images with their digests, and the member list. A backup is written completely or not at all.</para>
+/// <para>The folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</para>
+/// <para>A backup contains every secret of the cluster. Only your user can read its files. Use Protect-EtcdSnapshot to encrypt it before
+/// you copy it elsewhere.</para>
+/// <para>If the cluster has no quorum, the cmdlet still creates the backup and warns you, because an isolated member can have outdated
+/// data.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>Take a backup</summary>
+/// <summary>Back up a cluster</summary>
 /// <code>$topology | Backup-EtcdCluster -Path ./backups</code>
-/// <para>Its name says whose it is, when it was taken and up to which revision.</para>
+/// <para>The file name contains the cluster, the time and the revision.</para>
 /// </example>
 /// <example>
-/// <summary>Take it to another place, encrypted</summary>
+/// <summary>Encrypt a backup and copy it to another host</summary>
 /// <code>$topology | Backup-EtcdCluster -Path ./backups -CopyCommand { scp (Protect-EtcdSnapshot $args[0] -CertificatePath ./safe.crt)
 /// safe:/backups/ }</code>
-/// <para>The backup stays where it is when that fails, with an error. Only the data is copied, not the folder
-/// NAME.cluster beside it.</para>
+/// <para>If the copy fails, the cmdlet reports an error and keeps the local backup. This example copies only the snapshot, not the
+/// NAME.cluster folder.</para>
 /// </example>
 /// <example>
-/// <summary>Every night, with the last seven kept</summary>
+/// <summary>Back up every night and keep seven daily backups</summary>
 /// <code>$ErrorActionPreference = 'Stop'; Import-EtcdTopology ./etcd.yaml | Backup-EtcdCluster -Path ./backups;
 /// Remove-EtcdBackup ./backups -KeepDaily 7 -Confirm:$false</code>
-/// <para>For a scheduled task: a backup that fails ends it, and none is removed.</para>
+/// <para>Use this in a scheduled task. If the backup fails, the script stops before it removes any backup.</para>
 /// </example>
 [Cmdlet(VerbsData.Backup, "EtcdCluster", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
@@ -44,22 +46,26 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
 {
     private string _path = "";
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>A folder, in which the backup gets a name; or the snapshot's file, a name that ends in .db. Nothing is
-    /// overwritten.</summary>
+    /// <summary>
+    /// The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files
+    /// are never overwritten.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>A script block, or the name of a program, that takes the finished backup elsewhere. It gets the snapshot's path. It has
-    /// failed when it throws or a program in it ends with another exit code than 0.</summary>
+    /// <summary>
+    /// A script block or program that copies the finished backup elsewhere. Its argument is the path of the snapshot. The copy counts as
+    /// failed if the command throws or a program exits with a nonzero code.
+    /// </summary>
     [Parameter, ValidateNotNull]
     public object? CopyCommand { get; set; }
 

@@ -6,23 +6,25 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Brings the newest backups that hosts took by themselves to the workstation, and proves them.</summary>
+/// <summary>Downloads the newest scheduled backups from the hosts and verifies them.</summary>
 /// <remarks>
-/// <para>Register-EtcdBackupSchedule has the hosts take them. Here each becomes a backup like those of Backup-EtcdCluster: every byte is
-/// checked, the members are asked for their own hash where they still have that revision, and beside it lies what the cluster can be built
-/// from again, as the hosts have it now. Get-EtcdBackup, Remove-EtcdBackup and Protect-EtcdSnapshot go on with it.</para>
-/// <para>No etcd needs to run for it: it is the way to the data of a cluster that has stopped. One that is in the folder already is shown,
-/// and not copied again. On the hosts nothing is changed.</para>
+/// <para>The hosts create these backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each file and compares its hash with
+/// the members' hash, if they still have that revision. It also saves the current configuration of the hosts next to the snapshot.</para>
+/// <para>The result is the same kind of backup that Backup-EtcdCluster creates. You can use it with Get-EtcdBackup, Remove-EtcdBackup and
+/// Protect-EtcdSnapshot.</para>
+/// <para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. A backup that is already in the
+/// folder is returned but not downloaded again. Nothing on the hosts is changed.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>The newest one</summary>
+/// <summary>Download the newest backup</summary>
 /// <code>$topology | Copy-EtcdBackup ./backups</code>
-/// <para>For a scheduled task: a second run copies only what is new.</para>
+/// <para>Use this in a scheduled task. Later runs download only new backups.</para>
 /// </example>
 /// <example>
-/// <summary>Everything from before somebody deleted too much</summary>
+/// <summary>Download older backups after an accidental deletion</summary>
 /// <code>$topology | Copy-EtcdBackup ./backups -Newest 100</code>
-/// <para>All that the hosts have kept, the newest first.</para>
+/// <para>Downloads up to 100 backups from the hosts, newest first.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdBackup", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
@@ -31,20 +33,20 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
 {
     private string _folder = "";
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The folder for the backups; it is made where it is missing.</summary>
+    /// <summary>The folder for the backups. It is created if it does not exist.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>How many, the newest first.</summary>
+    /// <summary>The number of backups to download, newest first.</summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int Newest { get; set; } = 1;
 
@@ -55,7 +57,7 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        if (await cluster.Pipeline.ShouldProcessAsync(_folder, $"Copy the newest backups that the hosts of {cluster.Topology} took"))
+        if (await cluster.Pipeline.ShouldProcessAsync(_folder, $"Download the newest scheduled backups of {cluster.Topology}"))
         {
             await new ClusterBackup(cluster.Context, cluster.Members).DownloadAsync(
                 _folder, Newest, cluster.Pipeline.WriteObject, cancellationToken);

@@ -4,26 +4,27 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows the backups in a folder, the newest first: whose they are, and whether they are verified and complete.</summary>
+/// <summary>Lists the backups in a folder, newest first, with their cluster and whether they are verified and complete.</summary>
 /// <remarks>
-/// <para>What Backup-EtcdCluster wrote down is told, and the files' sizes are looked at. Test-EtcdSnapshot reads a snapshot again. Other
-/// files are no backups, also where they are snapshots.</para>
+/// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded and checks the file sizes. To verify the content of a snapshot
+/// again, use Test-EtcdSnapshot. Snapshots without this metadata are not listed.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>See what there is</summary>
+/// <summary>List backups</summary>
 /// <code>Get-EtcdBackup ./backups</code>
-/// <para>One row a backup.</para>
+/// <para>Returns one row for each backup.</para>
 /// </example>
 /// <example>
-/// <summary>Is there a good backup of today?</summary>
+/// <summary>Check that a verified backup from today exists</summary>
 /// <code>[bool](Get-EtcdBackup ./backups | Where-Object { $_.IsVerified -and $_.Time -gt (Get-Date).Date })</code>
-/// <para>For monitoring.</para>
+/// <para>Returns a Boolean that you can use for monitoring.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdBackup")]
 [OutputType(typeof(EtcdBackup))]
 public sealed class GetEtcdBackupCommand : PSCmdlet
 {
-    /// <summary>Folders; wildcards are allowed. Default: the current location.</summary>
+    /// <summary>The backup folders. Wildcards are allowed. The default is the current location.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
     [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current location")]
     public string[] Path { get; set; } = ["."];

@@ -2,22 +2,24 @@ using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows how the backups go that the hosts of a cluster take by themselves: the last one, the next one, and why one
-/// failed.</summary>
+/// <summary>Gets the status of scheduled backups: the last backup, the next backup, and the reason for any failure.</summary>
 /// <remarks>
-/// <para>Stale: no backup is newer than two periods. Failing: a host's last run failed, and there is a backup of the last two periods.
-/// Missing: a host takes none. Unknown: a host could not be looked at. Only where all hosts were seen and are well it is Ok.</para>
-/// <para>Hosts shows each of them. On a host, systemctl status etcdha-backup tells the last run. Nothing is changed.</para>
+/// <para>State is Ok only if every host was inspected and has no problem. Stale means that no backup is newer than two intervals. Failing
+/// means that the last run on a host failed, but a backup from the last two intervals exists. Missing means that a host has no schedule.
+/// Unknown means that a host could not be inspected.</para>
+/// <para>The Hosts property has the status of each host. On a host, systemctl status etcdha-backup shows the last run. The cmdlet changes
+/// nothing.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>Which clusters have no good backups?</summary>
+/// <summary>Find clusters whose scheduled backups have a problem</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Get-EtcdBackupSchedule | Where-Object State -ne Ok</code>
-/// <para>One row a cluster, with the reason.</para>
+/// <para>Returns one row for each affected cluster, with the reason.</para>
 /// </example>
 /// <example>
-/// <summary>Host by host</summary>
+/// <summary>Show the backup status of each host</summary>
 /// <code>($topology | Get-EtcdBackupSchedule).Hosts</code>
-/// <para>Who is not the leader has old backups, or none.</para>
+/// <para>It is normal for the host of a follower to have only old backups, or none.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdBackupSchedule")]
 [OutputType(typeof(EtcdBackupSchedule))]
@@ -26,7 +28,7 @@ public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Looking at the backups";
+    private protected override string Activity => "Checking scheduled backups";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

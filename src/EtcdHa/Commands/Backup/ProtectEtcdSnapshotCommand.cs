@@ -3,20 +3,21 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Encrypts a snapshot to certificates, so that only who has the private key of one can read it.</summary>
+/// <summary>Encrypts a backup snapshot for one or more certificates.</summary>
 /// <remarks>
-/// <para>The encrypted file lies beside the snapshot and has .cms behind its name; the snapshot stays as it is. Delete it where the
-/// encrypted one is to be the only one. A snapshot that is damaged is refused. The SHA-256 of an encrypted backup is recorded in its
-/// backup.json, so that Remove-EtcdBackup can verify it without a key.</para>
-/// <para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot opens it, whatever its size; so does openssl cms -decrypt
-/// -binary -inform DER, which takes minutes and three times the memory where a snapshot has a gigabyte.</para>
-/// <para>Anyone can encrypt to a certificate: that a file opens does not prove who wrote it.</para>
+/// <para>Only the holder of a matching private key can decrypt the file. The encrypted file is written next to the snapshot, with the
+/// suffix .cms. The snapshot is kept; delete it if you want only the encrypted copy. A damaged snapshot is refused.</para>
+/// <para>The SHA-256 of an encrypted backup is recorded in its backup.json, so that Remove-EtcdBackup can verify it without a key.</para>
+/// <para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot decrypts files of any size. openssl cms -decrypt -binary
+/// -inform DER also works, but for a 1 GB snapshot it takes minutes and needs three times that much memory.</para>
+/// <para>Anyone who has the certificate can encrypt a file, so successful decryption does not show who created it.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>Encrypt every backup that is not yet</summary>
+/// <summary>Encrypt all backups that are not yet encrypted</summary>
 /// <code>Get-EtcdBackup ./backups | Where-Object { -not $_.IsEncrypted -and -not (Test-Path "$($_.Path).cms") } |
 /// Protect-EtcdSnapshot -CertificatePath ./safe.crt</code>
-/// <para>The key to safe.crt is needed to read them, and is best kept elsewhere.</para>
+/// <para>You need the private key of safe.crt to decrypt them. Store that key separately.</para>
 /// </example>
 [Cmdlet(VerbsSecurity.Protect, "EtcdSnapshot", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
@@ -24,7 +25,9 @@ public sealed class ProtectEtcdSnapshotCommand : SnapshotFileCommand
 {
     private string[] _certificates = [];
 
-    /// <summary>Certificates with RSA keys, PEM or DER. Each one's key opens the file.</summary>
+    /// <summary>
+    /// The paths of certificates with RSA keys, in PEM or DER format. The private key of any of them can decrypt the file.
+    /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string[] CertificatePath { get; set; } = [];
 

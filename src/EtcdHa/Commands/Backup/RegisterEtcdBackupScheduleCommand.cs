@@ -6,45 +6,50 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Has the hosts of a running cluster save its data by themselves, with a systemd timer on each.</summary>
+/// <summary>Schedules automatic backups on the hosts of a running cluster, with a systemd timer on each host.</summary>
 /// <remarks>
-/// <para>No workstation is needed for it. At each time the leader's host saves the data, checks it, and records that in the etcd key
-/// /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no
-/// leader. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is
-/// not taken.</para>
-/// <para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They
-/// hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdBackup brings the newest to the workstation, as
-/// whole backups.</para>
-/// <para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</para>
+/// <para>Scheduled backups do not need the workstation. At each interval, the leader's host saves a snapshot, verifies it, and records the
+/// backup in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval,
+/// or if there is no leader.</para>
+/// <para>The hosts use the etcdctl in the etcd container and their existing client certificate. A backup that would fill the disk is
+/// skipped.</para>
+/// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
+/// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with
+/// Copy-EtcdBackup.</para>
+/// <para>Each host that was changed takes its first backup immediately, so that you see problems right away.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
-/// Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</para>
+/// Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>Every six hours</summary>
+/// <summary>Back up every six hours</summary>
 /// <code>$topology | Register-EtcdBackupSchedule</code>
-/// <para>Shows how it goes, as Get-EtcdBackupSchedule does.</para>
+/// <para>The Details of the result show the same status as Get-EtcdBackupSchedule.</para>
 /// </example>
 /// <example>
-/// <summary>Every hour, a day long</summary>
+/// <summary>Back up every hour and keep one day</summary>
 /// <code>$topology | Register-EtcdBackupSchedule -Interval 1h -KeepLast 24</code>
-/// <para>Each host keeps up to 24.</para>
+/// <para>Each host keeps up to 24 backups.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Register, "EtcdBackupSchedule", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
-    /// <summary>The time from one backup to the next. The hosts take turns within it, and each may be late by a twelfth of it.</summary>
+    /// <summary>
+    /// The time between backups, such as 1h or 6h. The timers of the hosts are staggered within the interval, and each can be delayed by up
+    /// to one twelfth of it.
+    /// </summary>
     [Parameter, DurationTransformation, ArgumentCompleter(typeof(BackupIntervalCompleter))]
-    [PSDefaultValue(Help = "the topology's, or 6h")]
+    [PSDefaultValue(Help = "from the topology, or 6h")]
     public TimeSpan? Interval { get; set; }
 
-    /// <summary>How many backups stay on each host. An older one goes only once a newer one is there.</summary>
-    [Parameter, ValidateRange(1, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "the topology's, or 8")]
+    /// <summary>The number of backups to keep on each host. An old backup is removed only after a newer one exists.</summary>
+    [Parameter, ValidateRange(1, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "from the topology, or 8")]
     public int? KeepLast { get; set; }
 
-    private protected override string Activity => "Registering backups";
+    private protected override string Activity => "Scheduling backups";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ScheduleBackups, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;

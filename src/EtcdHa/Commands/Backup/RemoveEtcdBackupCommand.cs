@@ -5,25 +5,27 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Removes old backups from a folder, by how many are to stay.</summary>
+/// <summary>Removes old backups from a folder according to a retention policy.</summary>
 /// <remarks>
-/// <para>A backup stays when any of the parameters keeps it. Each cluster's backups are counted by themselves, by the cluster's ID: a
-/// cluster that was restored has another one. The newest backup of each always stays, and so does the newest verified one; that is read
-/// again before anything is removed, and where it is damaged, the next one stays instead.</para>
+/// <para>A backup is kept if any -Keep parameter selects it. Backups are counted separately for each cluster ID. A restored cluster has a
+/// new ID.</para>
+/// <para>The newest backup and the newest verified backup of each cluster are always kept. The verified backup is checked again before
+/// anything is removed. If it is damaged, the next verified backup is kept instead.</para>
 /// <para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. One without a recorded hash does not count
 /// as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</para>
-/// <para>Only what Backup-EtcdCluster wrote is removed, with the folder beside it, and what an interrupted one left a day ago or
-/// earlier.</para>
+/// <para>The cmdlet removes only backups that Backup-EtcdCluster created, including their .cluster folders. It also removes files that an
+/// interrupted backup left at least one day ago.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>See what would go</summary>
+/// <summary>Preview which backups would be removed</summary>
 /// <code>Remove-EtcdBackup ./backups -KeepHourly 24 -KeepDaily 7 -KeepWeekly 4 -WhatIf</code>
 /// <para>Nothing is removed.</para>
 /// </example>
 /// <example>
-/// <summary>Keep the last ten</summary>
+/// <summary>Keep the last ten backups</summary>
 /// <code>Remove-EtcdBackup ./backups -KeepLast 10</code>
-/// <para>Asks about each.</para>
+/// <para>Prompts before it removes each backup.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Remove, "EtcdBackup", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdBackup))]
@@ -31,27 +33,29 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
 {
     private string _folder = "";
 
-    /// <summary>The folder.</summary>
+    /// <summary>The backup folder.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>How many of the newest stay.</summary>
+    /// <summary>The number of most recent backups to keep.</summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepLast { get; set; }
 
-    /// <summary>Of how many hours the newest stays; hours without a backup do not count.</summary>
+    /// <summary>The number of hours for which to keep the newest backup. Hours without a backup do not count.</summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepHourly { get; set; }
 
-    /// <summary>Of how many days (UTC) the newest stays; days without a backup do not count.</summary>
+    /// <summary>The number of days (UTC) for which to keep the newest backup. Days without a backup do not count.</summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepDaily { get; set; }
 
-    /// <summary>Of how many weeks (UTC, from Monday) the newest stays; weeks without a backup do not count.</summary>
+    /// <summary>
+    /// The number of weeks (UTC, starting on Monday) for which to keep the newest backup. Weeks without a backup do not count.
+    /// </summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepWeekly { get; set; }
 
-    /// <summary>Writes the backups that were removed.</summary>
+    /// <summary>Returns the backups that were removed.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
@@ -91,7 +95,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
 
             foreach (string leftover in BackupFiles.FindLeftovers(_folder, DateTimeOffset.UtcNow))
             {
-                if (await pipeline.ShouldProcessAsync(leftover, "Remove what an interrupted backup left"))
+                if (await pipeline.ShouldProcessAsync(leftover, "Remove the files of an interrupted backup"))
                 {
                     BackupFiles.Delete(leftover);
                 }

@@ -5,12 +5,12 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes another file of a snapshot's, beside it.</summary>
+/// <summary>The base class of cmdlets that convert a snapshot file and write the result next to it.</summary>
 public abstract class SnapshotFileCommand : AsyncCmdlet
 {
     private readonly List<string> _paths = [];
 
-    /// <summary>The file, taken literally.</summary>
+    /// <summary>The path of the file. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("LiteralPath", "PSPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
@@ -30,12 +30,12 @@ public abstract class SnapshotFileCommand : AsyncCmdlet
         }
     });
 
-    /// <summary>Makes the paths of other parameters absolute.</summary>
+    /// <summary>Converts the path parameters of the derived cmdlet to absolute paths.</summary>
     private protected abstract void Begin();
 
     private protected abstract string TargetOf(string path);
 
-    /// <param name="progress">Takes the bytes that are done.</param>
+    /// <param name="progress">Receives the number of bytes processed so far.</param>
     private protected abstract Task WriteAsync(string path, string target, Action<long> progress, CancellationToken cancellationToken);
 
     private protected sealed override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)

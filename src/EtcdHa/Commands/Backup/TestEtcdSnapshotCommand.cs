@@ -11,37 +11,42 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Tells what a snapshot file is worth and what is in it, without etcd's tools.</summary>
+/// <summary>Verifies a backup snapshot and shows its contents, without etcdctl or etcdutl.</summary>
 /// <remarks>
-/// <para>Every byte is checked against the SHA-256 at the file's end, which etcdctl snapshot status does not look at, and every page of the
-/// database. Verified: it is what etcd wrote. Unsealed: the database is whole, but has no SHA-256, as one that was copied out of a data
-/// directory. Invalid: Findings says what is wrong, and where.</para>
-/// <para>With -Topology the members of the running cluster are asked for their own hash of the same revision. LiveProof is then Proven,
-/// Different, or NoLongerPossible where they have compacted that revision since, which says nothing against the file.</para>
-/// <para>With -Boot an etcd is started with the data on a member's host, beside the member, by that host's own program. It is asked for
-/// hash and keys, takes a write, and is ended; nothing of it stays there. Nobody reaches it but root on that host, and the member does
-/// not notice. /var/lib there needs twice the snapshot's size and 1 GiB.</para>
-/// <para>Format-List shows all there is: the hashes as snapshot status and endpoint hashkv tell them, members, alarms, versions.</para>
+/// <para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that
+/// checksum.</para>
+/// <para>Integrity is Verified if the file is exactly what etcd wrote. Unsealed means that the database is intact but has no checksum, for
+/// example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</para>
+/// <para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. LiveProof is then Proven,
+/// Different or NoLongerPossible. NoLongerPossible means that the members have compacted that revision; it does not indicate a problem with
+/// the file.</para>
+/// <para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd
+/// binary. It checks the hash and the keys, tests a write, and then stops and removes the temporary etcd.</para>
+/// <para>Only root on that host can reach the temporary etcd, and the running member is not affected. /var/lib on the host needs free space
+/// of twice the snapshot size plus 1 GiB.</para>
+/// <para>Use Format-List to see all details: members, alarms, versions, and the hashes that snapshot status and endpoint hashkv
+/// report.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>Check all snapshots of a folder</summary>
+/// <summary>Verify all snapshots in a folder</summary>
 /// <code>Get-ChildItem ./backups/*.db | Test-EtcdSnapshot</code>
-/// <para>One row a file.</para>
+/// <para>Returns one row for each file.</para>
 /// </example>
 /// <example>
-/// <summary>Ask the running cluster whether the data is its own</summary>
+/// <summary>Compare snapshots with the running cluster</summary>
 /// <code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</code>
-/// <para>LiveProof is Proven where it is.</para>
+/// <para>LiveProof is Proven if the snapshot matches the data of the cluster.</para>
 /// </example>
 /// <example>
-/// <summary>Have a real etcd start with the newest backup</summary>
+/// <summary>Test that etcd starts from the newest backup</summary>
 /// <code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</code>
-/// <para>IsSameData is true when it served what the file has.</para>
+/// <para>IsSameData is true if the temporary etcd returned the same data as the file contains.</para>
 /// </example>
 /// <example>
-/// <summary>Decide in a script</summary>
+/// <summary>Fail a script if a snapshot is not valid</summary>
 /// <code>if (-not (Test-EtcdSnapshot ./backups/*.db -Quiet)) { exit 1 }</code>
-/// <para>True when each file is verified.</para>
+/// <para>Returns $true if every file is verified.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdSnapshot", SupportsShouldProcess = true, DefaultParameterSetName = ByPath)]
 [OutputType(typeof(EtcdSnapshot), typeof(bool))]
@@ -55,41 +60,43 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     private string _staging = "";
     private bool _isVerified = true;
 
-    /// <summary>Snapshot files; wildcards are allowed.</summary>
+    /// <summary>The paths of the snapshot files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByPath)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Snapshot files, taken literally.</summary>
+    /// <summary>The paths of the snapshot files. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]
     public string[] LiteralPath { get; set; } = [];
 
-    /// <summary>The topology of the running cluster whose members are asked for their hash.</summary>
+    /// <summary>The topology of the running cluster to compare the snapshots with.</summary>
     [Parameter, ValidateNotNull, TopologyTransformation]
     public EtcdTopology? Topology { get; set; }
 
-    /// <summary>Also starts an etcd with the data on the host of a member of -Topology, and ends it again.</summary>
+    /// <summary>Also starts a temporary etcd from the snapshot on a member's host. Requires -Topology.</summary>
     [Parameter]
     public SwitchParameter Boot { get; set; }
 
-    /// <summary>The member on whose host -Boot does so. Default: one that serves and does not lead.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "one that serves and does not lead")]
+    /// <summary>The member on whose host -Boot starts the temporary etcd. The default is a healthy follower.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "a healthy follower")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string? Member { get; set; }
 
-    /// <summary>The staging folder with the certificates to ask with. Default: etcd-staging beside the topology's file.</summary>
+    /// <summary>The staging folder that contains the client certificates. The default is etcd-staging next to the topology file.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>User name and password for the hosts, for -Boot and where the members can be asked through SSH only.</summary>
+    /// <summary>The SSH user name and password. They are used for -Boot, and if the members are reachable only through SSH.</summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
-    /// <summary>Gives one Boolean instead of rows: true when every file is verified, with -Topology LiveProof is not Different,
-    /// and with -Boot etcd served its data.</summary>
+    /// <summary>
+    /// Returns one Boolean instead of rows. It is $true if every file is verified, LiveProof is not Different (with -Topology), and etcd
+    /// returned the snapshot's data (with -Boot).
+    /// </summary>
     [Parameter]
     public SwitchParameter Quiet { get; set; }
 
@@ -136,7 +143,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, null, null));
             EtcdTopology topology = RecordedFields.Resolve(Topology, _staging);
             await using var cluster = new ClusterWork(
-                topology, topology.Members, _staging, HostsAtOnce, "Asking the members", pipeline, SshParameters.Connector(pipeline, null),
+                topology, topology.Members, _staging, HostsAtOnce, "Querying members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);
             ClusterView view = await cluster.Context.ObserveAsync([], cancellationToken);
             Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotVerifier.CompareAsync(
@@ -146,7 +153,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 EtcdMember member = HostOf(view);
                 await cluster.GuardAsync(new(ClusterOperation.Auxiliary, [member]), null, cancellationToken);
                 return await pipeline.ShouldProcessAsync(
-                        $"{member} ({cluster.Hosts.NameOf(member)})", $"Start an etcd with {snapshot.Path}")
+                        $"{member} ({cluster.Hosts.NameOf(member)})", $"Start a temporary etcd from {snapshot.Path}")
                     ? await SnapshotVerifier.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken)
                     : null;
             }
@@ -172,7 +179,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 EtcdSnapshot snapshot = await compare(SnapshotVerifier.Read(path, cancellationToken));
                 if (boot is not null && snapshot.Integrity != EtcdSnapshotIntegrity.Invalid)
                 {
-                    // What else is known of the file is told also where etcd did not start.
+                    // Return the other results for the file even if etcd does not start.
                     await pipeline.AttemptAsync(path, async () => snapshot = snapshot with { Boot = await boot(snapshot) });
                 }
 
@@ -188,7 +195,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         }
     }
 
-    // The leader has most to do.
+    // Prefer a follower, because the leader has the highest load.
     private EtcdMember HostOf(ClusterView view)
     {
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;
@@ -199,11 +206,11 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
     private static string? Explain(EtcdSnapshotProof verification) => verification switch
     {
-        EtcdSnapshotProof.Different => "The members have other data at its revision. It is another cluster's, or a member is corrupt: "
-            + "Compare-EtcdData tells which.",
-        EtcdSnapshotProof.NoLongerPossible => "The members have compacted its revision and have nothing to compare it with any more. "
-            + "Backup-EtcdCluster asks them while they have.",
-        EtcdSnapshotProof.Unknown => "No member told the hash of its revision. Test-EtcdClusterHealth says how they are.",
+        EtcdSnapshotProof.Different => "The members have different data at the snapshot's revision. The snapshot is from another "
+            + "cluster, or a member is corrupt. Run Compare-EtcdData to check the members.",
+        EtcdSnapshotProof.NoLongerPossible => "The members have compacted the snapshot's revision, so it cannot be compared. "
+            + "Backup-EtcdCluster makes this comparison when it creates a backup.",
+        EtcdSnapshotProof.Unknown => "No member returned a hash for the snapshot's revision. Run Test-EtcdClusterHealth to check them.",
         _ => null,
     };
 }

@@ -6,8 +6,9 @@ namespace EtcdHa.Commands;
 
 /// <summary>Decrypts a snapshot that Protect-EtcdSnapshot encrypted.</summary>
 /// <remarks>
-/// <para>The snapshot lies beside the encrypted file, without .cms behind its name. It is checked: one that was changed or cut since is not
-/// kept.</para>
+/// <para>The snapshot is written next to the encrypted file, without the .cms suffix. The cmdlet verifies the snapshot and discards it if
+/// it was modified or truncated.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
 /// <summary>Decrypt a backup</summary>
@@ -20,7 +21,7 @@ public sealed class UnprotectEtcdSnapshotCommand : SnapshotFileCommand
 {
     private string _key = "";
 
-    /// <summary>The private key of one of the certificates, PEM.</summary>
+    /// <summary>The path of the private key, in PEM format, of one of the certificates that the file was encrypted for.</summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string KeyPath { get; set; } = "";
 

@@ -4,23 +4,24 @@ using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Ends the backups that the hosts of a cluster take by themselves.</summary>
+/// <summary>Disables scheduled backups on the hosts of a cluster.</summary>
 /// <remarks>
 /// <para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the
 /// hosts, in /var/lib/etcdha/backups.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
-/// <summary>No more backups by schedule</summary>
+/// <summary>Disable scheduled backups</summary>
 /// <code>$topology | Unregister-EtcdBackupSchedule</code>
-/// <para>Shows what there is now: Missing.</para>
+/// <para>The state of the schedule is then Missing.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Unregister, "EtcdBackupSchedule", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class UnregisterEtcdBackupScheduleCommand : WholeClusterCommand
 {
-    private protected override string Activity => "Ending backups";
+    private protected override string Activity => "Disabling scheduled backups";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;

@@ -7,45 +7,48 @@ using EtcdHa.Core.Features.CaRotation;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gives a running cluster another certificate authority, without an outage.</summary>
+/// <summary>Rotates the certificate authority (CA) of a running cluster without an outage.</summary>
 /// <remarks>
-/// <para>In three passes. Trust: a new CA is made, and every member trusts both, which takes a restart of each, one at a time, the leader
-/// last. Leaves: the new CA signs, and all certificates of the members are renewed without a restart. Drop: every member trusts the new CA
-/// alone, after another restart, and the old CA's key is deleted. A pass begins when every member was dialled as a client of each CA and
-/// did what it should.</para>
-/// <para>How far a rotation is stands in the staging folder: interrupted or failed, the same command goes on with it, from any
-/// workstation that has the folder. Until the last pass has come to its end -Undo leads back to the old CA. In a cluster that is not right
-/// none is begun. First a verified snapshot is saved in the staging folder; it holds every secret of the cluster. At the end all members
-/// must have the same data.</para>
-/// <para>Where the old CA's key is on a host and not in the staging folder, it stays there as ca.key.etcdha-old until the end. From the
-/// second pass on -Undo needs it: copy it into the staging folder as pki/etcd/old-ca.key.</para>
-/// <para>Once a CA has ended, the members let nobody in, and soon not each other. Then all is done at once, in a restart of all members
-/// together, and then of the API servers.</para>
-/// <para>API servers on the topology's control plane hosts get their files in each pass. An API server reads the CA only at start, so the
-/// second pass begins by restarting them, one at a time: it sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml
-/// and waits until the new process answers /readyz. If there is only one API server, its restart is an outage of the Kubernetes API, and
-/// the confirmation says so. You must restart an API server that is not a static pod yourself; the rotation stops for that. An API server
-/// keeps trusting the old CA until its first restart after the third pass (Update-EtcdExternalConfig -Restart).</para>
-/// <para>Other clients must trust the new CA, too, before the second pass, and have a
-/// certificate by it before the third. Those connected are told of by address, an API server beside a member by its host, and a run
-/// that includes one of these passes is refused until each is named with -KnownClient or listed in the topology. Use -Phase Trust to get
-/// the new CA first. Once the third pass was begun, all that holds for
-/// -Undo, too. If the topology lists no control plane hosts, a warning says so.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each pass and member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>A rotation has three phases. Each phase starts only after test connections with a client certificate from each CA give the
+/// expected result on every member.</para>
+/// <para>Trust creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</para>
+/// <para>Leaves reissues all member certificates from the new CA, without a restart.</para>
+/// <para>Drop makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</para>
+/// <para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified snapshot in the staging folder. The snapshot
+/// contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</para>
+/// <para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation
+/// that has the folder. Until the last phase has finished, -Undo rolls back to the old CA.</para>
+/// <para>If the key of the old CA is on a host and not in the staging folder, it stays on the host as ca.key.etcdha-old until the rotation
+/// ends. From the second phase on, -Undo needs that key. Copy it into the staging folder as pki/etcd/old-ca.key.</para>
+/// <para>If the CA has already expired, the members reject all clients and soon reject each other. The cmdlet then makes all changes in one
+/// step. It restarts all members together, and then the API servers.</para>
+/// <para>The API servers on the topology's control plane hosts get new files in each phase. An API server reads the CA only at startup, so
+/// the second phase first restarts them, one at a time. The cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in
+/// kube-apiserver.yaml and waits until the new process answers /readyz.</para>
+/// <para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. If an API server is
+/// not a static pod, the rotation stops so that you can restart it yourself. An API server trusts the old CA until its first restart after
+/// the third phase (Update-EtcdExternalConfig -Restart).</para>
+/// <para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use
+/// -Phase Trust to get the new CA first.</para>
+/// <para>The cmdlet reports connected clients by address, and an API server on a member's host by that host. It refuses to run the second
+/// or third phase until each client is named with -KnownClient or listed in the topology. After the third phase has started, the same
+/// applies to -Undo. If the topology lists no control plane hosts, a warning says so.</para>
+/// <para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each phase and member. A failed run is a terminating
+/// error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_RotateCa.</para>
 /// </remarks>
 /// <example>
-/// <summary>Replace the CA</summary>
+/// <summary>Rotate the CA</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority</code>
-/// <para>Shows the plan, asks once, and runs all three passes.</para>
+/// <para>Shows the plan, prompts once, and runs all three phases.</para>
 /// </example>
 /// <example>
-/// <summary>Pass by pass</summary>
+/// <summary>Rotate the CA one phase at a time</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority -Phase Trust</code>
 /// <para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</para>
 /// </example>
 /// <example>
-/// <summary>Take it back</summary>
+/// <summary>Roll back an unfinished rotation</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority -Undo</code>
 /// <para>The old CA signs again, and the new one is no longer trusted.</para>
 /// </example>
@@ -58,15 +61,17 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     private const string Forward = "Forward";
     private const string Back = "Back";
 
-    /// <summary>The pass to take: the one that was begun last, or the next. Default: all that are left.</summary>
+    /// <summary>
+    /// The phase to run: either the phase that was started last, or the next phase. By default, all remaining phases run.
+    /// </summary>
     [Parameter(ParameterSetName = Forward)]
     public EtcdAuthorityPass Phase { get; set; }
 
-    /// <summary>Algorithm of the new CA's key, such as ECDSA-P256. That of the other certificates is the topology's.</summary>
-    [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "the topology's")]
+    /// <summary>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</summary>
+    [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
 
-    /// <summary>Saves no snapshot before the rotation begins.</summary>
+    /// <summary>Skips the safety snapshot before the rotation.</summary>
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter SkipSnapshot { get; set; }
 
@@ -75,20 +80,24 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter AbandonUnfinished { get; set; }
 
-    /// <summary>Leads back to the old CA.</summary>
+    /// <summary>Rolls back an unfinished rotation to the old CA.</summary>
     [Parameter(Mandatory = true, ParameterSetName = Back)]
     public SwitchParameter Undo { get; set; }
 
-    /// <summary>Addresses of clients on other hosts that will have a certificate by the CA that is to remain, and trust it.</summary>
+    /// <summary>
+    /// The IP addresses of other clients that you update yourself. They must trust the target CA and have a certificate from it.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public IPAddress[] KnownClient { get; set; } = [];
 
-    /// <summary>Seconds the running cluster has to allow each restart, and to serve again after it. Each API server has the same
-    /// time to restart.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to restart each member, for the cluster to become healthy afterwards, and for each API server to
+    /// restart. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    private protected override string Activity => "Replacing the certificate authority";
+    private protected override string Activity => "Rotating the CA";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };

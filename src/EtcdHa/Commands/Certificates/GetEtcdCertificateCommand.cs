@@ -11,35 +11,39 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows every certificate of a cluster, what is wrong with it and when it ends: in the files of hosts and staging folder, and as
-/// the members serve it.</summary>
+/// <summary>Lists the certificates of a cluster, when they expire, and any problems with them.</summary>
 /// <remarks>
-/// <para>One row a certificate and place, what ends first at the top. Files are those of the page's lists, or those etcd was told to use;
-/// also those that API servers use for etcd. What a member serves is seen by connecting to its client port and its peer port, through its
-/// host's SSH connection where they are closed to the workstation.</para>
+/// <para>The cmdlet returns one row for each certificate and location, sorted by expiration date. It checks the staging folder, the files
+/// on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths in the kubeadm guide or the paths that etcd
+/// is configured to use.</para>
+/// <para>It also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these
+/// ports, the cmdlet connects through SSH.</para>
 /// <para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate
 /// was not checked.</para>
-/// <para>It needs neither a quorum nor a client certificate, and works when everything has expired. Private keys stay where they are: a
-/// host tells only whether one belongs to its certificate. A host that cannot be looked at is an error, a member that does not answer a
-/// row, and neither holds up the others for longer than -Timeout.</para>
-/// <para>State says the gravest of the Findings: Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch, ServedDiffers (a renewed
-/// file and a process that still serves another one), and more. etcd looks at validity when a connection is made: a cluster may be healthy
-/// with certificates that have ended, until its members connect anew.</para>
+/// <para>The cmdlet needs no quorum and no client certificate, so it works when all certificates have expired. Private keys stay on the
+/// hosts; a host reports only whether a key matches its certificate.</para>
+/// <para>A host that cannot be inspected causes an error. A member that does not respond is returned as a row. Neither delays the other
+/// results for longer than -Timeout.</para>
+/// <para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedDiffers.
+/// ServedDiffers means that the file was renewed but the process still presents another certificate.</para>
+/// <para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until
+/// its members reconnect.</para>
+/// <para>See about_EtcdHa_RenewExpiredCertificates.</para>
 /// </remarks>
 /// <example>
-/// <summary>What ends in the next thirty days</summary>
+/// <summary>Find certificates that expire in the next 30 days</summary>
 /// <code>$topology | Get-EtcdCertificate | Where-Object DaysLeft -LT 30</code>
-/// <para>Also what is missing or could not be read, as its end is not known.</para>
+/// <para>The result includes missing and unreadable certificates, because their expiration date is unknown.</para>
 /// </example>
 /// <example>
-/// <summary>Only the control plane</summary>
+/// <summary>List only the control plane certificates</summary>
 /// <code>$topology | Get-EtcdCertificate | Where-Object Source -EQ ControlPlane</code>
-/// <para>The API servers' client certificate and the CA they trust.</para>
+/// <para>Returns the client certificate of the API servers and the CA that they trust.</para>
 /// </example>
 /// <example>
-/// <summary>Fail a nightly job in time</summary>
+/// <summary>Fail a nightly job before a certificate expires</summary>
 /// <code>if (-not (Import-EtcdTopology ./etcd.yaml | Get-EtcdCertificate -Quiet -Within 30d)) { exit 1 }</code>
-/// <para>One Boolean: true when every certificate is right and ends later than that.</para>
+/// <para>Returns $true if every certificate is valid and none expires within 30 days.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdCertificate", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdFoundCertificate), ParameterSetName = [Rows])]
@@ -49,27 +53,34 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
 
-    /// <summary>Shows only certificates that end within this time, such as 30d, and those that are not right. Default: all, and Expiring is
-    /// what ends within 30 days.</summary>
+    /// <summary>
+    /// Returns only certificates that expire within this time, such as 30d, or that have a problem. By default, all certificates are
+    /// returned, and those that expire within 30 days have the state Expiring.
+    /// </summary>
     [Parameter, DurationTransformation, PSDefaultValue(Help = "all; Expiring within 30d")]
     public TimeSpan? Within { get; set; }
 
-    /// <summary>Gives one Boolean instead of rows: true when nothing ends within -Within, or 30 days, everything is right, and every host
-    /// could be looked at.</summary>
+    /// <summary>
+    /// Returns one Boolean instead of rows. It is $true if every host was inspected, no certificate has a problem, and none expires within
+    /// -Within (30 days by default).
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Seconds a host and its member have to answer, connecting and logging in included.</summary>
+    /// <summary>
+    /// How long to wait for a host and its member to respond, including the SSH connection and login. Specify a duration such as 90s or 5m,
+    /// or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How many hosts are worked on at the same time.</summary>
+    /// <summary>The maximum number of hosts to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected override string? Effect => null;
 
-    // A mistyped folder would look like one without certificates.
+    // Without this check, a mistyped path would appear to be a folder without certificates.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task ProcessAsync(
@@ -88,7 +99,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
         int seen = 0;
         await HostFanOut.RunAsync(
             pipeline,
-            "Looking at certificates",
+            "Checking certificates",
             places,
             place => place.Name,
             ThrottleLimit,
@@ -102,7 +113,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 }
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {
-                    throw new EtcdTimeoutException(e, EtcdError.RemoteCommandTimeout, place.Name, "tell its certificates", Timeout.TotalSeconds)
+                    throw new EtcdTimeoutException(
+                        e, EtcdError.RemoteCommandTimeout, place.Name, "list its certificates", Timeout.TotalSeconds)
                     {
                         Subject = place.Name,
                     };
@@ -120,7 +132,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
         pipeline.WriteObjects(Quiet ? [rows.Length == 0 && seen == places.Length] : rows);
     }
 
-    // Where one cluster's certificates are: the staging folder, its members with their hosts, the control plane's hosts.
+    // Returns the locations of a cluster's certificates: the staging folder, the members, and the control plane hosts.
     private IEnumerable<Place> Places(MemberWork[] members, CertificateReview review, Action<EtcdFoundCertificate> found)
     {
         (EtcdTopology topology, string staging) = (members[0].Topology, members[0].StagingPath);

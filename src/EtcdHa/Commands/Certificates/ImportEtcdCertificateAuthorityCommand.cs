@@ -5,15 +5,16 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Takes a certificate authority of your own into the staging folder, after checking it.</summary>
+/// <summary>Validates your own certificate authority (CA) and imports it into the staging folder.</summary>
 /// <remarks>
-/// <para>The certificate must be a CA that may sign certificates, in date, with an RSA or ECDSA key, and the key must belong to it. kubeadm
-/// checks none of this. Without -KeyPath the authority is an external one: certificates then come signed from elsewhere.</para>
+/// <para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private
+/// key must match the certificate. kubeadm checks none of this.</para>
+/// <para>Without -KeyPath, the CA is an external CA, and you must have the certificates signed elsewhere.</para>
 /// </remarks>
 /// <example>
-/// <summary>Bring your own CA</summary>
+/// <summary>Use your own CA</summary>
 /// <code>Import-EtcdCertificateAuthority -CertificatePath ./ca.crt -KeyPath ./ca.key -StagingPath ./etcd-staging</code>
-/// <para>The files are copied; the originals stay.</para>
+/// <para>Copies the files into the staging folder. The originals are kept.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdCertificateAuthority", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdCertificateAuthority))]
@@ -21,24 +22,26 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
 {
     private readonly HashSet<string> _seen = [];
 
-    /// <summary>The CA's certificate, PEM.</summary>
+    /// <summary>The path of the CA certificate, in PEM format.</summary>
     [Parameter(Mandatory = true, Position = 0), Alias("Path", "CaPath"), ValidateNotNullOrEmpty]
     public string CertificatePath { get; set; } = "";
 
-    /// <summary>The CA's private key, PEM: PKCS#1, SEC1 or PKCS#8, not encrypted.</summary>
+    /// <summary>The path of the CA's unencrypted private key, in PEM format (PKCS#1, SEC1 or PKCS#8).</summary>
     [Parameter(Position = 1), ValidateNotNullOrEmpty]
     public string? KeyPath { get; set; }
 
-    /// <summary>The staging folder. Default: etcd-staging beside the topology's file, else in the current location.</summary>
+    /// <summary>
+    /// The staging folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.
+    /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>The topology, to be carried on to the next cmdlet.</summary>
+    /// <summary>The topology to pass on to the next cmdlet in the pipeline.</summary>
     [Parameter(ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [TopologyTransformation]
     public EtcdTopology? Topology { get; set; }
 
-    /// <summary>Replaces another authority that the staging folder holds.</summary>
+    /// <summary>Replaces a different CA in the staging folder.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 
@@ -50,7 +53,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             string certificate = FilePaths.New(this, CertificatePath);
 
-            // Results of an earlier step arrive one a member; the authority is the folder's.
+            // An earlier step sends one result per member, but a staging folder has only one CA.
             if (_seen.Add(staging) && ShouldProcess(staging, $"Import the certificate authority {certificate}"))
             {
                 EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(

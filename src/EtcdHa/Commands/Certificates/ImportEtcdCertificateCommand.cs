@@ -8,24 +8,25 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Takes certificates that a CA elsewhere signed for the requests of New-EtcdCertificateRequest into the staging folder, after
-/// checking them.</summary>
+/// <summary>Validates certificates that an external CA signed and imports them into the staging folder.</summary>
 /// <remarks>
-/// <para>The files are PEM, of any name, with one certificate or several: each belongs to the request that has its key. It must be signed
-/// by the staging folder's CA (Import-EtcdCertificateAuthority, without its key), have the names and extended key usages the topology asks
-/// for, and be in date; one that is not is an error that says every difference, and nothing of its file is taken.</para>
-/// <para>A member whose four certificates are there gives an EtcdCertificateSet, as New-EtcdCertificateSet does, for the next step. Of a
-/// member that still lacks some, the certificates that were imported are given, with a warning that names the others.</para>
+/// <para>Create the requests with New-EtcdCertificateRequest, and import the CA certificate with Import-EtcdCertificateAuthority. The
+/// signed files must be in PEM format. They can have any name and can contain several certificates. Each certificate is matched to its
+/// request by its key.</para>
+/// <para>A certificate must be signed by the CA in the staging folder, be currently valid, and have the names and extended key usages that
+/// the topology requires. Otherwise, an error lists every difference, and nothing from that file is imported.</para>
+/// <para>For a member that has all four certificates, the cmdlet returns an EtcdCertificateSet, as New-EtcdCertificateSet does. For other
+/// members, it returns the imported certificates and warns about the missing ones.</para>
 /// </remarks>
 /// <example>
-/// <summary>Take what was signed, and copy it to the hosts</summary>
+/// <summary>Import signed certificates and copy them to the hosts</summary>
 /// <code>$topology | Import-EtcdCertificate -Path ./signed/*.crt | Copy-EtcdMemberFiles</code>
-/// <para>No CA key is needed anywhere.</para>
+/// <para>The CA key is not needed on the workstation or on the hosts.</para>
 /// </example>
 /// <example>
-/// <summary>Take files from the pipeline</summary>
+/// <summary>Import files from the pipeline</summary>
 /// <code>Get-ChildItem ./signed -Filter *.crt | Import-EtcdCertificate -Topology $topology</code>
-/// <para>The same, with the files chosen by another command.</para>
+/// <para>Imports the files that Get-ChildItem finds.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdCertificate", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
@@ -36,7 +37,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
 
     private readonly List<string> _files = [];
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
@@ -45,19 +46,19 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Files with signed certificates, PEM; wildcards are allowed.</summary>
+    /// <summary>The paths of the signed certificates, in PEM format. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [SupportsWildcards, ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Files with signed certificates, taken literally.</summary>
+    /// <summary>The paths of the signed certificates. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]
     public string[] LiteralPath { get; set; } = [];
 
-    /// <summary>Replaces a certificate that is there and right by the one given.</summary>
+    /// <summary>Overwrites a valid certificate that is already in the staging folder.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
@@ -114,7 +115,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
             }
         }
 
-        // In the topology's order, whatever the files are called.
+        // Return the members in topology order, regardless of the file names.
         ILookup<EtcdMember, EtcdMemberCertificate> certificates = imported.ToLookup(c => c.Member);
         foreach (EtcdMember member in topology.Members.Where(certificates.Contains))
         {

@@ -3,15 +3,17 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes the etcd certificate authority in the staging folder, as kubeadm makes it.</summary>
+/// <summary>Creates the etcd certificate authority (CA) in the staging folder, as kubeadm does.</summary>
 /// <remarks>
-/// <para>staging/pki/etcd/ca.crt and ca.key, with the topology's key algorithm and validity. An authority that is there and right is kept;
-/// one that is not is an error: a running cluster trusts only its own. Keep the key as safe as the cluster.</para>
+/// <para>The cmdlet writes pki/etcd/ca.crt and ca.key, with the key algorithm and validity of the topology. An existing valid CA is kept.
+/// An existing invalid CA causes an error and is not replaced, because a running cluster trusts only its own CA.</para>
+/// <para>The CA key gives full access to the cluster. Store it securely.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Make the CA</summary>
+/// <summary>Create the CA</summary>
 /// <code>$topology | New-EtcdCertificateAuthority -StagingPath ./etcd-staging</code>
-/// <para>Makes the CA, or says Unchanged.</para>
+/// <para>Creates the CA, or reports Unchanged if it already exists.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdCertificateAuthority", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdCertificateAuthority))]
@@ -20,7 +22,7 @@ public sealed class NewEtcdCertificateAuthorityCommand : MemberCommand
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Effect => "Make the etcd certificate authority";
+    private protected override string Effect => "Create the etcd certificate authority";
     private protected override StagingUse Staging => StagingUse.Needed;
     private protected override bool IsPerTopology => true;
 

@@ -4,31 +4,31 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes the private keys of every member's four leaf certificates, and requests to have them signed by a CA whose key is
-/// elsewhere.</summary>
+/// <summary>Creates private keys and certificate signing requests (CSRs) for an external CA to sign.</summary>
 /// <remarks>
-/// <para>Beside the place of each certificate in the member's staging folder a .csr (PKCS#10) is written, with the subject, names and key
-/// usages kubeadm would give the certificate. Private keys stay in the staging folder. Import-EtcdCertificate takes what the CA signed;
-/// Import-EtcdCertificateAuthority without -KeyPath takes the CA's own certificate, before or after.</para>
-/// <para>Keys and requests that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another
-/// request's) is an error that names the file and every difference; -Reissue makes it anew, with a new key, and removes the certificate of
-/// the old one.</para>
+/// <para>For each of a member's four certificates, the cmdlet writes a .csr file (PKCS#10) into the member's folder in the staging folder.
+/// The request has the subject, names and key usages that kubeadm would use. The private keys stay in the staging folder.</para>
+/// <para>Import the signed certificates with Import-EtcdCertificate. Import the CA certificate with Import-EtcdCertificateAuthority,
+/// without -KeyPath, before or after you create the requests.</para>
+/// <para>Valid keys and requests are kept. If a request has other SANs than the topology requires, or its key is missing or does not match,
+/// an error names the file and every difference. -Reissue creates such a request again with a new key, and removes the certificate of the
+/// old key.</para>
 /// </remarks>
 /// <example>
-/// <summary>Make requests and sign them with openssl</summary>
+/// <summary>Create requests and sign them with openssl</summary>
 /// <code>$topology | New-EtcdCertificateRequest | ForEach-Object { openssl x509 -req -in $_.Path -CA ./ca.crt -CAkey ./ca.key -days 365
 /// -copy_extensions copy -out "./signed/$($_.Member.Name)-$($_.Name -replace '/', '-').crt" }</code>
-/// <para>Whoever holds the CA's key runs the second half; only the .csr files go there.</para>
+/// <para>The owner of the CA key runs the openssl command and needs only the .csr files.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdCertificateRequest", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdCertificateRequest))]
 public sealed class NewEtcdCertificateRequestCommand : MemberCommand
 {
-    /// <summary>Makes keys and requests that are not right anew.</summary>
+    /// <summary>Re-creates keys and requests that are invalid or do not match the topology.</summary>
     [Parameter]
     public SwitchParameter Reissue { get; set; }
 
-    private protected override string Effect => "Make the member's keys and certificate requests";
+    private protected override string Effect => "Create the member's keys and certificate requests";
     private protected override StagingUse Staging => StagingUse.Needed;
 
     private protected override async Task ProcessAsync(

@@ -5,33 +5,34 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes the four leaf certificates of every member, as kubeadm makes them, in the member's own staging folder.</summary>
+/// <summary>Creates the four certificates of each member in the staging folder, as kubeadm does.</summary>
 /// <remarks>
-/// <para>etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client, signed by the staging folder's CA. Keys are made in
-/// parallel. A folder that has no CA and no certificates yet gets a new CA first.</para>
-/// <para>Certificates that are right are kept. One that is not (other SANs than the topology asks for, a key missing or another
-/// certificate's, another CA, expired) is an error that names the file and every difference, where kubeadm would reuse it in silence;
-/// -Reissue makes it anew.</para>
+/// <para>The certificates are etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client. The CA in the staging folder signs
+/// them. If the folder has no CA and no certificates, the cmdlet creates a CA first. Keys are generated in parallel.</para>
+/// <para>Valid certificates are kept. A certificate is invalid if it has expired, is from another CA, has other SANs than the topology
+/// requires, or has a missing or mismatched key. kubeadm would reuse it silently; this cmdlet reports an error that names the file and
+/// every difference. Use -Reissue to replace it.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Make a CA and all certificates</summary>
+/// <summary>Create a CA and all certificates</summary>
 /// <code>$topology | New-EtcdCertificateAuthority -StagingPath ./etcd-staging | New-EtcdCertificateSet</code>
-/// <para>A CA, then the certificates of all members.</para>
+/// <para>Creates the CA, and then the certificates of all members.</para>
 /// </example>
 /// <example>
-/// <summary>Look at the certificates</summary>
+/// <summary>List the certificates</summary>
 /// <code>($topology | New-EtcdCertificateSet).Certificates</code>
-/// <para>Each certificate with its names and dates.</para>
+/// <para>Shows each certificate with its names and dates.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdCertificateSet", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdCertificateSet))]
 public sealed class NewEtcdCertificateSetCommand : MemberCommand
 {
-    /// <summary>Makes leaf certificates that are not right anew.</summary>
+    /// <summary>Reissues certificates that are invalid or do not match the topology.</summary>
     [Parameter]
     public SwitchParameter Reissue { get; set; }
 
-    private protected override string Effect => "Make the member's certificates";
+    private protected override string Effect => "Create the member's certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
 
     private protected override async Task ProcessAsync(

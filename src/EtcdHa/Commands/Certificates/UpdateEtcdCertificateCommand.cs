@@ -7,23 +7,26 @@ using EtcdHa.Core.Features.Certificates;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Renews the certificates of a running cluster, member by member, without a restart.</summary>
+/// <summary>Renews expiring or expired certificates of a cluster, one member at a time, without a restart.</summary>
 /// <remarks>
-/// <para>New keys and certificates are made in the staging folder and brought to the host together. etcd reads them anew for each
-/// connection. Each result was seen: the member serves the new certificate, takes the new client, and every member that served before
-/// still does. Only then the next one follows; after one that fails no other is touched.</para>
-/// <para>It works when everything has expired, when files are missing, and after an earlier run was interrupted: run it again. Before
-/// anything is touched every host is looked at, and refused where the staging folder's CA is not the one its etcd trusts, or where the
-/// peer certificate would not name an address from which the host reaches the others.</para>
-/// <para>Where a CA elsewhere signed the requests of New-EtcdCertificateRequest, it makes new keys and requests, and the hosts keep what
-/// they have. Have the requests signed, take the answers with Import-EtcdCertificate, and run it again: then they are brought to the
-/// hosts.</para>
+/// <para>The cmdlet creates new keys and certificates in the staging folder and copies them to the host together. etcd reloads them for
+/// each new connection.</para>
+/// <para>After each member, the cmdlet verifies that the member presents the new certificate and accepts the new client certificate, and
+/// that all previously healthy members are still healthy. If a member fails, the remaining members are not changed.</para>
+/// <para>Renewal also works if all certificates have expired or files are missing. To resume an interrupted run, run the command
+/// again.</para>
+/// <para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging
+/// folder. It also refuses a host if the peer certificate would not include an address that the host uses to reach the other
+/// members.</para>
+/// <para>With an external CA (New-EtcdCertificateRequest), the first run creates new keys and requests and does not change the hosts. Have
+/// the requests signed, import the certificates with Import-EtcdCertificate, and run the command again to copy them to the hosts.</para>
 /// <para>After the members, the topology's control plane hosts get the API servers' client certificate, and every member is queried from
 /// each of them with it. A control plane host that cannot be reached is an error and does not stop the renewal on the other hosts. If the
 /// topology lists no control plane hosts, a warning says that their certificate was not checked.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdCertificateRenewal or EtcdCertificateRequest for each
 /// certificate, and an EtcdEndpointHealth for each query from a control plane host.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_RenewExpiredCertificates.</para>
 /// </remarks>
 /// <example>
 /// <summary>Renew all certificates</summary>
@@ -31,14 +34,14 @@ namespace EtcdHa.Commands;
 /// <para>Renews all four certificates of every member.</para>
 /// </example>
 /// <example>
-/// <summary>Renew in time, every night</summary>
+/// <summary>Renew certificates in a nightly job</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Update-EtcdCertificate -Within 30d</code>
-/// <para>Only what ends within 30 days or is not right; on most nights nothing.</para>
+/// <para>Renews only certificates that are invalid or expire within 30 days. Most runs change nothing.</para>
 /// </example>
 /// <example>
-/// <summary>Add a name</summary>
+/// <summary>Add a subject alternative name (SAN)</summary>
 /// <code>$topology | Update-EtcdCertificate -AddSan etcd.example.com</code>
-/// <para>Clients can use the name at once.</para>
+/// <para>Clients can use the name immediately.</para>
 /// </example>
 /// <example>
 /// <summary>Renew only the API servers' client certificate</summary>
@@ -49,26 +52,30 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class UpdateEtcdCertificateCommand : ProcedureCommand
 {
-    /// <summary>Which certificates, as kubeadm names them. Default: all four.</summary>
+    /// <summary>The certificates to renew, by their kubeadm names. The default is all four.</summary>
     [Parameter, PSDefaultValue(Help = "all four")]
     [ValidateSet(
         KubeadmCertificates.ServerName, KubeadmCertificates.PeerName, KubeadmCertificates.HealthcheckClientName,
         KubeadmCertificates.ApiServerClientName)]
     public string[]? Name { get; set; }
 
-    /// <summary>Renews only those that end within this time, such as 30d, and those that are not right.</summary>
+    /// <summary>Renews only certificates that are invalid or expire within this time, such as 30d.</summary>
     [Parameter, DurationTransformation, PSDefaultValue(Help = "all")]
     public TimeSpan? Within { get; set; }
 
-    /// <summary>Addresses and DNS names that the members' server and peer certificates shall have beside those of the topology.</summary>
+    /// <summary>
+    /// IP addresses and DNS names to add to the members' server and peer certificates, in addition to those in the topology.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string[] AddSan { get; set; } = [];
 
-    /// <summary>Another key algorithm for all leaf certificates, such as ECDSA-P256. The CA keeps its own.</summary>
-    [Parameter, KeyAlgorithmTransformation, PSDefaultValue(Help = "the topology's")]
+    /// <summary>A new key algorithm for all certificates except the CA, such as ECDSA-P256.</summary>
+    [Parameter, KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
 
-    /// <summary>Seconds that members have to serve again after each renewal.</summary>
+    /// <summary>
+    /// How long to wait for the members to be healthy after each renewal. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

@@ -8,29 +8,29 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Copies what an API server needs to reach etcd to control plane hosts: the CA's certificate and the API servers' client
-/// certificate with its key.</summary>
+/// <summary>Copies the etcd CA certificate and the API server's client certificate and key to control plane hosts.</summary>
 /// <remarks>
-/// <para>Exactly three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600), owned by root,
-/// below /etc/kubernetes/pki or -CertificatesDirectory. The CA's key is never copied. They are staged, verified and renamed in as by
-/// Copy-EtcdMemberFiles; files that are already right are left alone.</para>
-/// <para>The client certificate is the first member's, or that of the member -Member names: every member's is as good. Before a host is
-/// connected to, chain, key, validity and usage are checked. A host that holds another etcd CA is refused without -ReplaceCa: its API server
-/// may use the etcd that goes with it.</para>
+/// <para>The cmdlet copies three files to /etc/kubernetes/pki or -CertificatesDirectory: etcd/ca.crt (0644), apiserver-etcd-client.crt
+/// (0644) and apiserver-etcd-client.key (0600). They are owned by root. The CA key is never copied. Each file is uploaded, verified, and
+/// then renamed into place. Files that are up to date are not changed.</para>
+/// <para>The client certificate is that of the first member, or of the member that -Member names. Any member's certificate works. The
+/// cmdlet checks its chain, key, validity and usage before it connects to a host.</para>
+/// <para>A host that has a different etcd CA is refused without -ReplaceCa, because its API server might use another etcd cluster.</para>
 /// <para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate
 /// renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To
 /// remove the last one, write controlPlane: [].</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Hand the cluster to a control plane</summary>
+/// <summary>Copy the client files to the control plane</summary>
 /// <code>$topology | Copy-EtcdClientFiles -SshTarget ubuntu@10.0.0.10, ubuntu@10.0.0.11, ubuntu@10.0.0.12</code>
-/// <para>Copies to three hosts at once; one row a host.</para>
+/// <para>Copies to three hosts in parallel and returns one row for each host.</para>
 /// </example>
 /// <example>
-/// <summary>Then see that a host reaches every member with it</summary>
+/// <summary>Copy the files and test the connection to every member</summary>
 /// <code>$topology | Copy-EtcdClientFiles -SshTarget ubuntu@10.0.0.10 | Test-EtcdClusterHealth -From ubuntu@10.0.0.10 -Client
 /// ApiServer</code>
-/// <para>Asks every member from that host, as the API server's client.</para>
+/// <para>Queries every member from that host with the API server's client certificate.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdClientFiles", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
@@ -39,15 +39,17 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
 {
     private string? _directory;
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The control plane's hosts: [user@]host[:port], or what New-EtcdSshTarget makes. Settings left out are the
-    /// topology's. Default: the control plane hosts that the topology lists.</summary>
+    /// <summary>
+    /// The control plane hosts, as [user@]host[:port] or objects from New-EtcdSshTarget. Omitted SSH settings come from the topology. The
+    /// default is the control plane hosts in the topology.
+    /// </summary>
     [Parameter(Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("ComputerName"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's control plane hosts")]
@@ -55,11 +57,11 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? SshTarget { get; set; }
 
-    /// <summary>The certificates directory on the control plane's hosts, absolute. It is recorded in the topology.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's, or /etc/kubernetes/pki")]
+    /// <summary>The absolute path of the certificates directory on the control plane hosts. It is recorded in the topology.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the topology, or /etc/kubernetes/pki")]
     public string? CertificatesDirectory { get; set; }
 
-    /// <summary>Replaces an etcd CA certificate on a host that is another one.</summary>
+    /// <summary>Replaces a different etcd CA certificate on a host.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 
@@ -83,7 +85,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
 
     private protected override string Activity => "Copying client files";
 
-    // One client certificate a cluster: the first of the members chosen.
+    // Each cluster uses one client certificate: that of the first selected member.
     private protected override bool IsPerTopology => true;
 
     // Only the members' hosts show whether the staging folder still has the cluster's CA.

@@ -12,24 +12,26 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Checks whether a control plane was told of the members that the topology has.</summary>
+/// <summary>Checks whether the etcd endpoints of the control plane match the members in the topology.</summary>
 /// <remarks>
-/// <para>One row an endpoint that is named by an API server's manifest or by kubeadm's configuration, and one a member that is missing
-/// there: Ok, Missing, NotMember (it has left, or is of another cluster), WrongPort, NotHttps. Where an API server runs with other
-/// endpoints than its manifest has, those are shown, too. Nothing is changed; Update-EtcdExternalConfig mends what is wrong.</para>
-/// <para>kubeadm's configuration is the ConfigMap kubeadm-config, read through kubectl on one of the hosts; -KubeadmConfigPath names a file
-/// in its place. Whether the members answer an API server is told by Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
+/// <para>The cmdlet returns one row for each endpoint in an API server's manifest or in the kubeadm configuration, and one row for each
+/// missing member. State is Ok, Missing, NotMember (a removed member, or a member of another cluster), WrongPort or NotHttps. If a running
+/// API server uses other endpoints than its manifest, those are also shown.</para>
+/// <para>The cmdlet changes nothing. Use Update-EtcdExternalConfig to fix the endpoints.</para>
+/// <para>The kubeadm configuration is read from the kubeadm-config ConfigMap with kubectl on one of the hosts, or from -KubeadmConfigPath.
+/// To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
 /// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
+/// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
-/// <summary>Is a member missing, or one named that has left?</summary>
+/// <summary>Find missing or outdated endpoints</summary>
 /// <code>$topology | Test-EtcdExternalConfig | Where-Object State -NE Ok</code>
-/// <para>What is not right, if anything.</para>
+/// <para>Returns only the endpoints that have a problem.</para>
 /// </example>
 /// <example>
-/// <summary>Fail a nightly job when it is wrong</summary>
+/// <summary>Fail a nightly job if an endpoint is wrong</summary>
 /// <code>if (-not ($topology | Test-EtcdExternalConfig -Quiet)) { exit 1 }</code>
-/// <para>One Boolean for all hosts.</para>
+/// <para>Returns one Boolean for all hosts.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdExternalConfig", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdExternalEndpoint), ParameterSetName = [Rows])]
@@ -41,22 +43,23 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
 
     private string? _kubeadmConfig;
 
-    /// <summary>Shows only what concerns these members, and endpoints of nobody. Wildcards are allowed.</summary>
+    /// <summary>Returns only the endpoints of these members, and endpoints that belong to no member. Wildcards are allowed.</summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all members")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public override string[]? Member { get; set; }
 
-    /// <summary>A file with kubeadm's ClusterConfiguration on the workstation, taken literally. Default: the control plane's
-    /// ConfigMap.</summary>
+    /// <summary>
+    /// The path of a local file with the kubeadm ClusterConfiguration. Wildcards are not expanded. By default, the ConfigMap of the control
+    /// plane is read.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the control plane's ConfigMap")]
     public string? KubeadmConfigPath { get; set; }
 
-    /// <summary>Gives one Boolean instead of rows: true when everything that was found is right, and every host could be looked
-    /// at.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and every endpoint is Ok.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>How many hosts are looked at at the same time.</summary>
+    /// <summary>The maximum number of hosts to inspect in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
@@ -79,7 +82,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
             int told = 0;
             await HostFanOut.RunAsync(
                 pipeline,
-                "Looking at the control plane",
+                "Inspecting the control plane",
                 cluster.Key.ControlPlaneHosts(),
                 host => host.ToString(),
                 ThrottleLimit,
@@ -91,7 +94,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
                         session, cluster.Key, token);
                     string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
-                    // One configuration for all hosts.
+                    // All hosts share one kubeadm configuration, so report it only once.
                     if (kubeadm is not null && Interlocked.Exchange(ref told, 1) == 0)
                     {
                         string source = file?.Source ?? KubeadmConfigMap.Name;
@@ -109,7 +112,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
             if (told == 0)
             {
                 pipeline.WriteWarning(
-                    "None of the hosts could read kubeadm's configuration with kubectl; -KubeadmConfigPath names a file in its place.");
+                    "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
             }
         }
 

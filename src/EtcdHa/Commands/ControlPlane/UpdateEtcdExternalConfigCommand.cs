@@ -7,32 +7,34 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lets the API servers of a control plane use the members that the topology has now, after one was added, removed or
-/// moved.</summary>
+/// <summary>Updates the etcd endpoints of the API servers after a member was added, removed or moved.</summary>
 /// <remarks>
-/// <para>One host after the other, those first whose API server is not ready. First every member is asked from there, as the API server's
-/// client; only when all answer, its client files are placed where they are missing or not right, and --etcd-servers in
-/// /etc/kubernetes/manifests/kube-apiserver.yaml names the members. Nothing else in the manifest changes, and the old one stays in
-/// /etc/kubernetes. The kubelet restarts the API server, which must answer at /readyz before the next host follows. Where it does not, the
-/// old manifest is put back and no other host is touched.</para>
+/// <para>The cmdlet updates one host at a time, starting with API servers that are not ready. It first queries every member from the host
+/// with the API server's client certificate. If all members respond, it replaces missing or invalid client files and sets --etcd-servers in
+/// /etc/kubernetes/manifests/kube-apiserver.yaml. Nothing else in the manifest changes. The old manifest is saved in
+/// /etc/kubernetes.</para>
+/// <para>The kubelet restarts the API server, which must answer /readyz before the next host is updated. If it does not, the old manifest
+/// is restored and the remaining hosts are not changed.</para>
 /// <para>The last ready API server is not restarted while the others are down. If there is only one API server, its restart is an outage of
 /// the Kubernetes API, and the confirmation says so. -Restart restarts an API server whose endpoints do not change by setting the
 /// annotation kubectl.kubernetes.io/restartedAt in its manifest.</para>
-/// <para>kubeadm's own record, the ConfigMap kubeadm-config, gets the endpoints last, through kubectl on one of the hosts. Where that
-/// cannot be done it stays as it was, and a warning says what to write there.</para>
-/// <para>An API server that uses none of the members is refused: it has another etcd, and with it another Kubernetes cluster.</para>
+/// <para>Finally, the cmdlet updates the kubeadm-config ConfigMap with kubectl on one of the hosts. If that is not possible, a warning
+/// shows what to change in the ConfigMap.</para>
+/// <para>An API server that uses none of the members is refused without -AllowOtherCluster, because it belongs to another etcd cluster and
+/// therefore to another Kubernetes cluster.</para>
 /// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdExternalConfigUpdate for each host and for the ConfigMap.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
-/// <summary>Once a member was added</summary>
+/// <summary>Update the API servers after you add a member</summary>
 /// <code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology;
 /// $topology | Update-EtcdExternalConfig</code>
 /// <para>Updates each API server, and then kubeadm's configuration.</para>
 /// </example>
 /// <example>
-/// <summary>See first what would change</summary>
+/// <summary>Preview the changes</summary>
 /// <code>$topology | Update-EtcdExternalConfig -WhatIf</code>
 /// <para>Inspects the hosts and changes nothing.</para>
 /// </example>
@@ -40,16 +42,21 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
 {
-    /// <summary>Whose client certificate the API servers get. Every member's is as good; a member's own host keeps its own.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member's")]
+    /// <summary>
+    /// The member whose API server client certificate is copied. Any member's certificate works. A control plane host that is also a member
+    /// keeps its own certificate.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public override string[]? Member { get; set; }
 
-    /// <summary>Seconds an API server has to come back.</summary>
+    /// <summary>
+    /// How long to wait for an API server to become ready after its restart. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(240);
 
-    /// <summary>Also changes an API server that uses none of the members so far.</summary>
+    /// <summary>Also updates an API server that currently uses none of the members.</summary>
     [Parameter]
     public SwitchParameter AllowOtherCluster { get; set; }
 

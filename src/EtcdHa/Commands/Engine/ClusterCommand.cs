@@ -5,16 +5,18 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that works on whole clusters over SSH: all hosts of one in parallel, one cluster after the other.</summary>
+/// <summary>
+/// The base class of cmdlets that work on whole clusters over SSH. Clusters are processed one at a time, and their hosts in parallel.
+/// </summary>
 public abstract class ClusterCommand : SshCommand
 {
-    /// <summary>How many hosts are worked on at the same time.</summary>
+    /// <summary>The maximum number of hosts to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected abstract string Activity { get; }
 
-    // What happens is asked about when it is known: what Effect is to a member is the plan to a cluster.
+    // These cmdlets confirm the plan for the whole cluster once it is known, instead of an Effect for each member.
     private protected sealed override string? Effect => null;
 
     private protected override StagingUse Staging => StagingUse.Needed;
@@ -38,7 +40,7 @@ public abstract class ClusterCommand : SshCommand
             }
             catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && clusters.Length > 1)
             {
-                // The other clusters have nothing to do with it.
+                // The error is non-terminating, because it does not affect the other clusters.
                 failed++;
                 pipeline.WriteError(ErrorRecords.From(e, topology, topology.ToString()));
             }
@@ -50,9 +52,9 @@ public abstract class ClusterCommand : SshCommand
         }
     }
 
-    /// <summary>Works on one cluster, off the pipeline thread.</summary>
+    /// <summary>Processes one cluster. Runs on the thread pool.</summary>
     private protected abstract Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken);
 
-    /// <summary>What is written after all clusters, or null.</summary>
+    /// <summary>Returns the object to write after all clusters, or null.</summary>
     private protected virtual object? Verdict(int failedClusters) => null;
 }

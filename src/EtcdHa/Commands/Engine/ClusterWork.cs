@@ -14,8 +14,9 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>One cluster that a cmdlet works on: its hosts' connections, and where it says what happens. Disposing it closes
-/// everything.</summary>
+/// <summary>
+/// The state of a cmdlet's work on one cluster: the host connections and the output streams. Disposing it closes all connections.
+/// </summary>
 internal sealed class ClusterWork(
     EtcdTopology topology,
     IReadOnlyList<EtcdMember> members,
@@ -67,7 +68,7 @@ internal sealed class ClusterWork(
         topology = guard.Topology;
     }
 
-    /// <summary>Told what happens: verbose text, warnings, progress, and an error for a host that failed.</summary>
+    /// <summary>The event handlers that write verbose text, warnings, progress, and an error for each failed host.</summary>
     public RunEvents Events => new()
     {
         Verbose = pipeline.WriteVerbose,
@@ -82,7 +83,7 @@ internal sealed class ClusterWork(
         },
     };
 
-    /// <summary>Waits for the work. After an error or Ctrl+C the hosts' journals say that it did not come to its end.</summary>
+    /// <summary>Waits for the work. After an error or Ctrl+C, marks the run as failed in the hosts' journals.</summary>
     public async Task FinishAsync(Task work)
     {
         try
@@ -96,16 +97,16 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>What the connections need to change their hosts.</summary>
+    /// <summary>Returns the run that the connections need in order to change their hosts.</summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
 
-    /// <summary>Asks the members with a certificate of the caller's, directly or through SSH.</summary>
+    /// <summary>Creates a probe that queries the members with the caller's certificate, directly or through SSH.</summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
     /// <summary>The context of an operation that changes hosts. The operation decides when the changes begin.</summary>
-    /// <param name="identity">The run, already on its cluster.</param>
+    /// <param name="identity">The run, already bound to its cluster.</param>
     /// <param name="settings">The operation's limits, apart from the throttle limit.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
         => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
@@ -131,14 +132,14 @@ internal sealed class ClusterWork(
     /// <summary>Shows a plan for -WhatIf, or asks for its confirmation.</summary>
     public Task<bool> ConfirmAsync(string plan) => pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", activity);
 
-    /// <summary>The alarms that are raised now.</summary>
+    /// <summary>Returns the active alarms.</summary>
     public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync([], cancellationToken);
         return [.. (await ClusterAlarms.ListAsync(Etcd, view, cancellationToken)).Select(a => a with { StagingPath = stagingPath })];
     }
 
-    /// <summary>How the members' data stands beside each other.</summary>
+    /// <summary>Compares the members' data hashes.</summary>
     public async Task<IReadOnlyList<EtcdDataComparison>> CompareDataAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync([], cancellationToken);

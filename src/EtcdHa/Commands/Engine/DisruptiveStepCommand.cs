@@ -13,7 +13,10 @@ public abstract class DisruptiveStepCommand : StepCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow each restart, and to become healthy again after it.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such
+    /// as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

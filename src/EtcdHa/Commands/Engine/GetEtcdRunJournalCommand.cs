@@ -4,26 +4,26 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows which runs changed the hosts, who works on them now, and where a run was interrupted.</summary>
+/// <summary>Gets the history of operations on the hosts, including running and interrupted operations and their locks.</summary>
 /// <remarks>
-/// <para>Every command that changes a host takes the host's lock and writes its steps into a journal there (/var/lib/etcdha, root only), so
-/// that any workstation can see them: who, since when, which step, and how it ended. The newest 20 runs are kept. Nothing on the hosts is
-/// changed by looking.</para>
+/// <para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read.
+/// From any workstation, you can see who started a run, when, its current step, and its outcome. The newest 20 runs are kept. This cmdlet
+/// changes nothing.</para>
 /// <para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and
 /// HostName are empty in those rows.</para>
-/// <para>A run whose state is Running holds the lock; ExpiresAt is when others may go on from where it was, if no further sign of life
-/// comes. Interrupted: its workstation was lost, or the connection, or the host restarted. The next run says so, cleans up what was left,
-/// and goes on.</para>
+/// <para>A run with the state Running holds the lock. ExpiresAt is the time when the lock expires unless the run renews it.</para>
+/// <para>Interrupted means that the workstation or the connection was lost, or the host restarted. The next run reports the interruption,
+/// cleans up, and continues.</para>
 /// </remarks>
 /// <example>
-/// <summary>Who works on the hosts now</summary>
+/// <summary>Find out who is changing the hosts</summary>
 /// <code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</code>
-/// <para>The holder of each host's lock, if there is one.</para>
+/// <para>Returns the run that holds the lock of each host, if any.</para>
 /// </example>
 /// <example>
-/// <summary>Where the last run ended</summary>
+/// <summary>Find out where the last run stopped</summary>
 /// <code>$topology | Get-EtcdRunJournal -Newest 1 | Format-List State, Owner, StepInFlight, Steps</code>
-/// <para>The newest run of each host, with its steps and the one it was in.</para>
+/// <para>Shows the newest run on each host, with its steps and the step that was in progress.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdRunJournal")]
 [OutputType(typeof(EtcdRunJournal))]
@@ -32,14 +32,14 @@ public sealed class GetEtcdRunJournalCommand : HostCommand
     private readonly HashSet<string> _folders = [];
     private readonly List<EtcdRunJournal> _workstation = [];
 
-    /// <summary>How many runs of each journal, the newest first.</summary>
+    /// <summary>The number of runs to return from each journal, newest first.</summary>
     [Parameter, ValidateRange(1, int.MaxValue), PSDefaultValue(Help = "all")]
     public int Newest { get; set; } = int.MaxValue;
 
     private protected override string Activity => "Reading the journals";
     private protected override string? Effect => null;
 
-    // The workstation's own journal, once a cluster.
+    // Read the workstation's journal once per cluster.
     private protected override void Prepare(MemberWork work)
     {
         lock (_folders)

@@ -7,11 +7,13 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that works on every member's host over SSH, all hosts in parallel; a host that fails is an error of its own and the
-/// others go on.</summary>
+/// <summary>
+/// The base class of cmdlets that work on every member's host in parallel over SSH. A failed host causes a non-terminating error, and the
+/// other hosts continue.
+/// </summary>
 public abstract class HostCommand : SshCommand
 {
-    /// <summary>How many hosts are worked on at the same time.</summary>
+    /// <summary>The maximum number of hosts to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
@@ -71,7 +73,7 @@ public abstract class HostCommand : SshCommand
             pipeline.WriteObject(verdict);
         }
 
-        // The guard runs once for each cluster, when the first of its hosts is about to be connected to. Null: it has refused.
+        // The guard runs once for each cluster, before the first connection to one of its hosts. Returns null if the guard refuses.
         async Task<ClusterWork?> PassGuardAsync(MemberWork[] works)
         {
             await using var cluster = new ClusterWork(
@@ -87,14 +89,14 @@ public abstract class HostCommand : SshCommand
         }
     }
 
-    /// <summary>Refuses a host's work before it is connected to, off the pipeline thread.</summary>
+    /// <summary>Prepares or refuses the work on a host before the connection is opened. Runs on the thread pool.</summary>
     private protected virtual void Prepare(MemberWork work)
     {
     }
 
-    /// <summary>Works on one host, off the pipeline thread.</summary>
+    /// <summary>Processes one host. Runs on the thread pool.</summary>
     private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
 
-    /// <summary>What is written after all hosts are done, or null.</summary>
+    /// <summary>Returns the object to write after all hosts, or null.</summary>
     private protected virtual object? Verdict(int failedHosts) => null;
 }

@@ -4,8 +4,9 @@ namespace EtcdHa.Commands;
 
 internal static class InvocationExtensions
 {
-    /// <summary>A run of this command. Journals, locks and reports name it, and that the quorum might be lost where that was asked
-    /// for.</summary>
+    /// <summary>
+    /// Creates the run identity that journals, locks and reports show. It has the command name and, if specified, -AllowQuorumLoss.
+    /// </summary>
     public static RunIdentity ToRun(this InvocationInfo invocation)
     {
         const string Switch = nameof(DisruptiveStepCommand.AllowQuorumLoss);

@@ -8,8 +8,10 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that does one thing for every member of a topology: it collects its input, asks, and works when all input is
-/// there.</summary>
+/// <summary>
+/// The base class of cmdlets that process each member of a topology. It collects the input, calls ShouldProcess, and does the work after
+/// the last input object.
+/// </summary>
 public abstract class MemberCommand : AsyncCmdlet
 {
     private const string StagingName = "etcd-staging";
@@ -19,27 +21,31 @@ public abstract class MemberCommand : AsyncCmdlet
     private readonly List<KnownTopology> _known = [];
     private RunIdentity? _run;
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNull]
     [TopologyTransformation]
     public virtual EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall,
-    /// remove, repair, move or rename members want them named. The result of an earlier step means its own member.</summary>
+    /// <summary>
+    /// The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove,
+    /// repair, move or rename a member require a name. A piped result of an earlier step selects its own member.
+    /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "all members, where none must be named")]
+    [PSDefaultValue(Help = "all members, unless the cmdlet requires a name")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public virtual string[]? Member { get; set; }
 
-    /// <summary>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the
-    /// topology's file, or in the current location for a topology of no file.</summary>
+    /// <summary>
+    /// The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next
+    /// to the topology file, or in the current location if there is no file.
+    /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>The staging folder when none is given.</summary>
+    /// <summary>Returns the default staging folder of a topology.</summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
     {
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";
@@ -47,31 +53,31 @@ public abstract class MemberCommand : AsyncCmdlet
         return isStaging ? folder : Path.Combine(folder, StagingName);
     }
 
-    /// <summary>What ShouldProcess says will be done to a member; null for a cmdlet that only looks.</summary>
+    /// <summary>The action that ShouldProcess shows for a member; null for a cmdlet that does not confirm each member.</summary>
     private protected abstract string? Effect { get; }
 
-    /// <summary>What the step has to do with the staging folder.</summary>
+    /// <summary>How the cmdlet uses the staging folder.</summary>
     private protected virtual StagingUse Staging => StagingUse.IfPresent;
 
-    /// <summary>True when the step is done once a topology, not once a member.</summary>
+    /// <summary>Whether the step runs once per topology instead of once per member.</summary>
     private protected virtual bool IsPerTopology => false;
 
-    /// <summary>True when a topology that cannot be taken is an error of its own, and the others are worked on.</summary>
+    /// <summary>Whether an invalid topology causes a non-terminating error, so that the other topologies are still processed.</summary>
     private protected virtual bool GoesOnWithOthers => false;
 
-    /// <summary>Who works on the hosts: one run a command.</summary>
+    /// <summary>The identity of this command's run on the hosts.</summary>
     private protected RunIdentity ThisRun => _run!;
 
-    /// <summary>What a member's work is called in ShouldProcess.</summary>
+    /// <summary>Returns the target that ShouldProcess shows for a member.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
         IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, work.Member.Name)})";
 
-    /// <summary>Refuses a topology before anything is asked or touched.</summary>
+    /// <summary>Validates a topology before any prompt or change.</summary>
     private protected virtual void Check(EtcdTopology topology)
     {
     }
 
-    /// <summary>Takes what an input object brings beside the topology.</summary>
+    /// <summary>Collects the other parameter values of the current input object.</summary>
     private protected virtual void Collect()
     {
     }
@@ -98,7 +104,7 @@ public abstract class MemberCommand : AsyncCmdlet
         Check(topology);
         foreach (EtcdMember member in Select(topology))
         {
-            // Results of an earlier step arrive one a member, or several (rows of files): each member is asked about once.
+            // An earlier step sends one or more results per member. Confirm each member only once.
             if (_seen.Add((topology, staging, IsPerTopology ? null : member)))
             {
                 Ask(new MemberWork(topology, member, staging));
@@ -115,7 +121,7 @@ public abstract class MemberCommand : AsyncCmdlet
         }
         catch (EtcdHaException e)
         {
-            // This host cannot be reached as described; the others can.
+            // This host's SSH settings are invalid. Continue with the other hosts.
             WriteError(ErrorRecords.From(e, work.Member, work.Member.Name));
             return;
         }
@@ -129,12 +135,12 @@ public abstract class MemberCommand : AsyncCmdlet
     private protected sealed override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
         => _work.Count == 0 ? Task.CompletedTask : ProcessAsync(_work, pipeline, cancellationToken);
 
-    /// <summary>Does the work, off the pipeline thread.</summary>
+    /// <summary>Processes the collected members. Runs on the thread pool.</summary>
     private protected abstract Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken);
 
-    // Records of one cluster carry the same object, or an equal one that was made or read anew. All become the first one, so
-    // that from here on they compare by reference.
+    // Input objects of one cluster can hold equal copies of the topology. Map all copies to the first one, so that later code can compare
+    // topologies by reference.
     private EtcdTopology Resolve(EtcdTopology topology, string staging)
     {
         if (_known.Find(k => ReferenceEquals(k.Given, topology) && k.Staging == staging) is { } known)
@@ -142,7 +148,7 @@ public abstract class MemberCommand : AsyncCmdlet
             return known.Resolved;
         }
 
-        // PowerShell also sets a record's properties: what was changed by hand is checked like a file.
+        // PowerShell can set the properties of an immutable record, so validate the object in the same way as a file.
         TopologyRules.Validate(topology);
         EtcdTopology resolved =
             Staging == StagingUse.None ? RecordedFields.FromFile(topology, staging) : RecordedFields.Resolve(topology, staging);

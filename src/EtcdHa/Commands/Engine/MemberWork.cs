@@ -6,6 +6,6 @@ namespace EtcdHa.Commands;
 /// <param name="Topology">The topology, with the staging folder's token; the same object for all members of one cluster.</param>
 internal sealed record MemberWork(EtcdTopology Topology, EtcdMember Member, string StagingPath)
 {
-    /// <summary>The member on its host.</summary>
+    /// <summary>Returns the member together with its host name.</summary>
     public MemberTarget Target(HostSession session) => new(Topology, Member, session.HostName, StagingPath);
 }

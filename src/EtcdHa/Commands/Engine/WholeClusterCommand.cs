@@ -11,6 +11,6 @@ public abstract class WholeClusterCommand : ProcedureCommand
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Not a parameter.</summary>
+    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public sealed override string[]? Member { get; set; }
 }

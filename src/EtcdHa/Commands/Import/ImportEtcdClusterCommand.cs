@@ -16,37 +16,38 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Takes over a running cluster that others built: makes its topology and its staging folder. Changes nothing on any
-/// host.</summary>
+/// <summary>Takes over an existing cluster by creating its topology and staging folder, without changing any host.</summary>
 /// <remarks>
-/// <para>One of its hosts is enough. Its etcd tells who the members are; each member's host is then reached by the address in its peer
-/// URL, with the first one's SSH user, port and settings, and looked at: manifest, certificates, kubelet. A host that cannot be reached is
-/// an error, and nothing is written, as the topology is the whole cluster. Where the hosts are reached in ways of their own, write a
-/// topology of them and give that.</para>
-/// <para>The cluster may have been made by kubeadm 1.13 to 1.37 or by hand, with etcd's flags in any form. The Kubernetes version is the
-/// one whose kubeadm writes the same manifests. What this module would write in another way is told in a warning and stays as it is;
-/// Compare-EtcdCluster shows it again, and Install-EtcdCluster -WhatIf what would be done about it.</para>
-/// <para>The staging folder gets the topology, the kubeadm configurations and the certificates. None of the members'
-/// private keys is written to the workstation; to ask etcd, a host's client key is read into memory. The CA's key comes with -IncludeCaKey
-/// only; without it no certificate can be made.</para>
-/// <para>Refused are an etcd beside its own API server, which kubeadm renews and upgrades itself, one that runs as a service of systemd,
-/// one without TLS, and a cluster with a member that never started.</para>
+/// <para>Specify one host of the cluster. The cmdlet gets the member list from its etcd. It then connects to each member at the address in
+/// its peer URL, with the SSH user, port and settings of the first host, and inspects the manifest, certificates and kubelet.</para>
+/// <para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a
+/// topology for them and pass that instead.</para>
+/// <para>The cluster can have been built by kubeadm 1.13 to 1.37 or manually, with etcd flags in any form. The Kubernetes version is
+/// detected from the manifests.</para>
+/// <para>A warning lists any settings that this module would write differently. They are not changed. Compare-EtcdCluster shows them again,
+/// and Install-EtcdCluster -WhatIf shows how it would change them.</para>
+/// <para>The staging folder gets the topology, the kubeadm configurations and the certificates. The members' private keys are not written
+/// to the workstation; a client key is read from a host into memory to query etcd. The CA key is copied only with -IncludeCaKey. Without
+/// the CA key, you cannot issue certificates.</para>
+/// <para>The cmdlet refuses stacked etcd (which kubeadm renews and upgrades itself), etcd that runs as a systemd service, etcd without TLS,
+/// and a cluster with a member that has never started.</para>
 /// <para>With -Refresh, an existing topology file and its staging folder are updated from the hosts, for example after a colleague
 /// renewed certificates, changed members, upgraded or restored. The file is edited in place: members, cluster ID, token, versions, extra
 /// arguments and SANs become those of the hosts, so changes in the file that were never applied are undone. Comments, SSH settings and
 /// everything else stay. A refresh works without a quorum and with unreachable or wiped hosts, and it ignores a host that now belongs to
 /// another cluster. Members' keys that no longer match their certificates are deleted from the staging folder. A CA key that no longer
 /// matches is renamed to pki/etcd/retired-ca-*.key.</para>
+/// <para>See about_EtcdHa_TakeOverCluster.</para>
 /// </remarks>
 /// <example>
 /// <summary>Take over a cluster</summary>
 /// <code>Import-EtcdCluster ubuntu@10.0.0.6 -StagingPath ./taken-over | Test-EtcdClusterHealth</code>
-/// <para>Finds all members, and asks them how they are.</para>
+/// <para>Finds all members and checks their health.</para>
 /// </example>
 /// <example>
-/// <summary>A new staging folder for a cluster of your own</summary>
+/// <summary>Re-create a lost staging folder</summary>
 /// <code>$topology | Import-EtcdCluster -StagingPath ./found-again -IncludeCaKey</code>
-/// <para>The hosts are the truth: what was lost on the workstation comes back, but for the members' keys.</para>
+/// <para>Rebuilds the staging folder from the hosts, except for the members' private keys.</para>
 /// </example>
 /// <example>
 /// <summary>Refresh a stale topology file and staging folder</summary>
@@ -63,13 +64,16 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private SshConnectionLease? _connections;
     private string _staging = "";
 
-    /// <summary>One host of the cluster: [user@]host[:port], or what New-EtcdSshTarget makes.</summary>
+    /// <summary>One host of the cluster, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfHost), ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget SshTarget { get; set; } = null!;
 
-    /// <summary>A topology whose staging folder is missing or, with -Refresh, stale. It says how the hosts are reached.</summary>
+    /// <summary>
+    /// The topology, or the path of its file, for a cluster whose staging folder is missing or (with -Refresh) outdated. The cmdlet uses
+    /// its SSH settings to reach the hosts.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfTopology)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;
@@ -78,34 +82,40 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [Parameter(ParameterSetName = OfTopology)]
     public SwitchParameter Refresh { get; set; }
 
-    /// <summary>The staging folder to make. Default: etcd-staging beside the topology's file, else in the current location.</summary>
+    /// <summary>
+    /// The staging folder to create. The default is etcd-staging next to the topology file, or in the current location if there is no file.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>The Kubernetes version, vX.Y.Z, that the topology is to have. Default: the one whose manifests the hosts have.
-    /// Ignored with -Refresh.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "found on the hosts")]
+    /// <summary>
+    /// The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts. Ignored with
+    /// -Refresh.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "detected on the hosts")]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>Copies the CA's private key, too, from the host that has it.</summary>
+    /// <summary>Also copies the CA's private key from the host that has it.</summary>
     [Parameter]
     public SwitchParameter IncludeCaKey { get; set; }
 
-    /// <summary>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host,
-    /// and given to sudo when it asks. Jump hosts do not get it.</summary>
+    /// <summary>
+    /// The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys,
+    /// and is also used for sudo. It is not sent to jump hosts.
+    /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
-    /// <summary>What sudo on the hosts asks for. Default: the password of -Credential.</summary>
+    /// <summary>The password for sudo. The default is the password of -Credential.</summary>
     [Parameter]
     public SecureString? SudoPassword { get; set; }
 
-    /// <summary>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</summary>
+    /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
-    /// <summary>How many hosts are looked at at the same time.</summary>
+    /// <summary>The maximum number of hosts to inspect in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
@@ -182,7 +192,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             ImportedStaging.Write(topology, _staging, certificates);
             topology = topology with { Path = new StagingFolder(_staging).TopologyPath };
             await using var work = new ClusterWork(
-                topology, topology.Members, _staging, ThrottleLimit, "Comparing", pipeline, connector, targets);
+                topology, topology.Members, _staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
             WarnOfDifferences(pipeline, await new ClusterComparer(work.Context) { SkipsMembers = true }
                 .CompareAsync(work.Request(new()), cancellationToken));
             pipeline.WriteObject(topology);
@@ -198,13 +208,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         if (differences.Count > 0)
         {
             pipeline.WriteWarning(
-                "Not as this module makes it, and left as it is. Compare-EtcdCluster shows it again, Install-EtcdCluster would change it:"
+                "These differences were left unchanged. Compare-EtcdCluster shows them again, and Install-EtcdCluster would change them:"
                     + string.Concat(differences.GroupBy(d => d.Difference)
                         .Select(same => $"\n  {string.Join(", ", same.Select(d => d.Member.Name).Distinct())}: {same.Key}")));
         }
     }
 
-    // What the target says of its own host alone stays its own; the rest is for all.
+    // Host-specific settings, such as the fingerprint and secrets, stay with this host. The other settings apply to all hosts.
     private static EtcdTopology KnownOf(EtcdSshTarget target, string? userName) => new()
     {
         KubernetesVersion = "",

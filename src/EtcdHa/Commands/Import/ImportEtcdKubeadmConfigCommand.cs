@@ -7,24 +7,25 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes a topology of the kubeadm configuration files of a cluster's members.</summary>
+/// <summary>Creates a topology from the kubeadm configuration files of a cluster's members.</summary>
 /// <remarks>
-/// <para>Reads v1beta1, v1beta2, v1beta3 and v1beta4, one file a member, all of them or some: one file names every member in
-/// initial-cluster. All files given are of one cluster and become one topology.</para>
-/// <para>A field that is unknown, misspelt or given twice is an error with line and column, where kubeadm only warns and makes certificates
-/// without the SANs. Files that contradict each other, and what a topology cannot say, are errors that name the files. Fields and documents
-/// that say nothing about etcd are named in a warning and left out. How the hosts are reached is not in the files: export the topology and
-/// add it there.</para>
+/// <para>The cmdlet reads v1beta1, v1beta2, v1beta3 and v1beta4 files, one for each member. You do not need every file, because
+/// initial-cluster lists all members. All files must belong to the same cluster.</para>
+/// <para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field and can
+/// create certificates without the SANs. Conflicting files and settings that a topology cannot represent also cause errors. Fields and
+/// documents that do not affect etcd are ignored, with a warning.</para>
+/// <para>The files contain no SSH settings. Export the topology and add them to the topology file.</para>
+/// <para>See about_EtcdHa_TakeOverCluster.</para>
 /// </remarks>
 /// <example>
-/// <summary>Take over the page's files</summary>
+/// <summary>Import the files from the kubeadm guide</summary>
 /// <code>$topology = Import-EtcdKubeadmConfig ./etcd-staging/*/kubeadmcfg.yaml</code>
-/// <para>Reads the files that the documented page's script wrote for its hosts.</para>
+/// <para>Reads the files that the script in the kubeadm guide wrote for each host.</para>
 /// </example>
 /// <example>
-/// <summary>Bring a configuration to a newer Kubernetes</summary>
+/// <summary>Convert a configuration for a newer Kubernetes version</summary>
 /// <code>Import-EtcdKubeadmConfig ./old.yaml -KubernetesVersion v1.36.3 | New-EtcdKubeadmConfig -StagingPath ./new</code>
-/// <para>Writes the configuration anew, in an API version that kubeadm of that Kubernetes reads.</para>
+/// <para>Writes the configuration in an API version that this Kubernetes version supports.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdKubeadmConfig", DefaultParameterSetName = ByPath)]
 [OutputType(typeof(EtcdTopology))]
@@ -35,24 +36,26 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
 
     private readonly List<string> _files = [];
 
-    /// <summary>Configuration files of one cluster's members; wildcards are allowed.</summary>
+    /// <summary>The paths of the members' configuration files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByPath)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Configuration files of one cluster's members, taken literally.</summary>
+    /// <summary>The paths of the members' configuration files. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]
     public string[] LiteralPath { get; set; } = [];
 
-    /// <summary>Kubernetes version, vX.Y.Z, in place of the files' own. Needed when they name none, or only a label such as
-    /// stable.</summary>
+    /// <summary>
+    /// The Kubernetes version (vX.Y.Z) to use instead of the version in the files. Required if the files have no version, or only a label
+    /// such as stable.
+    /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the files' own")]
+    [PSDefaultValue(Help = "from the files")]
     public string? KubernetesVersion { get; set; }
 
     /// <inheritdoc/>
@@ -61,7 +64,7 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {
-            // A file less is a member less: nothing is made of the rest.
+            // A missing file could mean a missing member, so the error is terminating.
             this.Require(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
         }
     }

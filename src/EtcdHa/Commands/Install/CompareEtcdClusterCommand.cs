@@ -4,30 +4,32 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Tells in what the hosts, and the cluster that runs on them, differ from the topology. Nothing is written when they do
-/// not.</summary>
+/// <summary>Detects configuration drift by comparing the hosts and the running cluster with the topology.</summary>
 /// <remarks>
-/// <para>One row a difference: files, owners and modes of the page's lists; certificates by what they say (names, CA, end of validity), not
-/// by their hash alone; keys that are not their certificate's; the kubelet's drop-in, configuration and unit; the manifest flag by flag,
-/// and its image; other files in the manifest folder; the flags of the etcd process that runs; the image's digest, where a host's differs
-/// from the others' and crictl, ctr, podman or docker tells it; the members with their names, peer URLs and cluster ID. What the staging
-/// folder still holds is compared too; without it the hosts' own CA counts.</para>
-/// <para>While another CA takes the old one's place (Update-EtcdCertificateAuthority) a warning says how far that is; hosts that are as
-/// the last pass leaves them do not differ.</para>
-/// <para>The members are asked with the staging folder's healthcheck-client certificate; -SkipMembership leaves that out. A host that
-/// cannot be looked at is an error, and -Quiet gives false.</para>
-/// <para>In a pipeline of a CI: exit ([int](-not ($topology | Compare-EtcdCluster -Quiet))). Get-EtcdPlan shows what would mend the
-/// differences of files.</para>
+/// <para>The cmdlet returns one row for each difference, and nothing if there is none. It changes nothing.</para>
+/// <para>It compares the files in the kubeadm guide, with their owners and modes; the certificates (names, CA and expiration date) and
+/// their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest folder;
+/// the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between hosts, if
+/// crictl, ctr, podman or docker reports them.</para>
+/// <para>Files in the staging folder are also compared. Without a staging folder, certificates are checked against the CA on the
+/// hosts.</para>
+/// <para>During a CA rotation (Update-EtcdCertificateAuthority), a warning shows the current phase. Files that match that phase are not
+/// reported as differences.</para>
+/// <para>The members are queried with the healthcheck-client certificate in the staging folder, unless you use -SkipMembership. A host that
+/// cannot be inspected causes an error, and -Quiet returns $false.</para>
+/// <para>In a CI pipeline, use exit ([int](-not ($topology | Compare-EtcdCluster -Quiet))). Get-EtcdPlan shows the steps that would fix the
+/// files.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
-/// <summary>What has drifted</summary>
+/// <summary>Find configuration drift</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Compare-EtcdCluster</code>
-/// <para>One row a difference, nothing when there is none.</para>
+/// <para>Returns one row for each difference.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a job on drift</summary>
 /// <code>if (-not (Import-EtcdTopology ./etcd.yaml | Compare-EtcdCluster -Quiet)) { exit 1 }</code>
-/// <para>One Boolean, also for several clusters: true when nothing differs. A warning is a difference, too.</para>
+/// <para>Returns one Boolean for all clusters: $true if nothing differs. A warning also counts as a difference.</para>
 /// </example>
 [Cmdlet(VerbsData.Compare, "EtcdCluster", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdDifference), ParameterSetName = [Rows])]
@@ -39,15 +41,15 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
 
     private bool _isSame = true;
 
-    /// <summary>Gives one Boolean instead of rows: true when nothing differs and every host could be looked at.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and nothing differs.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Does not ask the members.</summary>
+    /// <summary>Skips the comparison with the member list of the running cluster.</summary>
     [Parameter]
     public SwitchParameter SkipMembership { get; set; }
 
-    private protected override string Activity => "Comparing";
+    private protected override string Activity => "Comparing the hosts with the topology";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);
@@ -65,8 +67,8 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
         };
         if (new StagedRotation(new(cluster.StagingPath)).Begun is { } pass)
         {
-            cluster.Pipeline.WriteWarning($"Another certificate authority is taking the old one's place in {cluster.Topology}: the pass "
-                + $"{pass} was begun last. Update-EtcdCertificateAuthority goes on with it, with -Undo back to the old one.");
+            cluster.Pipeline.WriteWarning($"A CA rotation is in progress in {cluster.Topology}, in phase {pass}. "
+                + "Run Update-EtcdCertificateAuthority to finish it, or add -Undo to roll it back.");
         }
 
         var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };

@@ -6,19 +6,22 @@ namespace EtcdHa.Commands;
 
 /// <summary>Copies every member's kubeadm configuration and certificates from the staging folder to its host.</summary>
 /// <remarks>
-/// <para>kubeadmcfg.yaml goes to the SSH user's home, the pki tree to the certificates directory, owned by root: keys 0600, certificates
-/// 0644, directories 0755. Over one connection a host; every file is staged in a private directory, verified, and renamed in. Files that
-/// are already right are left alone. Certificates that have ended, or are of another CA or key, are refused before anything is
-/// copied: an etcd that runs would serve them at once.</para>
-/// <para>The CA key goes only to the member that caKeyHost of the topology names. If the topology has no caKeyHost, a first build copies
-/// the key to the first member and records that; the hosts of an existing cluster get no copy. A host that holds another CA
-/// is refused without -ReplaceCa. While etcd runs with that CA it is refused with -ReplaceCa, too: the members would no longer trust each
-/// other.</para>
+/// <para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user, and the pki tree to the certificates directory. The pki
+/// files are owned by root, with mode 0600 for keys, 0644 for certificates and 0755 for directories.</para>
+/// <para>Each file is uploaded to a private directory over one connection per host, verified, and then renamed into place. Files that are
+/// up to date are not changed. Certificates that have expired or do not match the CA or their key are refused before anything is copied,
+/// because a running etcd would use them immediately.</para>
+/// <para>By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</para>
+/// <para>The CA key is copied only to the member that caKeyHost in the topology names. Without caKeyHost, a first build copies the key to
+/// the first member and records that; the hosts of an existing cluster get no copy.</para>
+/// <para>A host that has a different CA is refused without -ReplaceCa. While etcd is running with that CA, the host is refused even with
+/// -ReplaceCa, because the members would no longer trust each other.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Copy to all hosts</summary>
+/// <summary>Copy the files to all hosts</summary>
 /// <code>$topology | Copy-EtcdMemberFiles -StagingPath ./etcd-staging</code>
-/// <para>All hosts at once.</para>
+/// <para>Copies to all hosts in parallel.</para>
 /// </example>
 /// <example>
 /// <summary>Keep the key of the CA on the workstation</summary>
@@ -30,7 +33,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMemberFiles))]
 public sealed class CopyEtcdMemberFilesCommand : DisruptiveStepCommand
 {
-    /// <summary>Replaces a CA certificate on a host that is another one.</summary>
+    /// <summary>Replaces a different CA certificate on a host.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 

@@ -4,33 +4,34 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes a plan to a JSON file, to be looked at by others and run later.</summary>
+/// <summary>Saves a plan to a JSON file so that it can be reviewed and run later.</summary>
 /// <remarks>
-/// <para>UTF-8 without byte order mark, LF, fixed order of fields: the same plan gives the same bytes. The file holds no secret: of keys
-/// and certificates it has hashes. Import-EtcdPlan reads it; Invoke-EtcdPlan refuses it when the hosts have changed meanwhile.</para>
+/// <para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed field order, so the same plan always produces the
+/// same file. It contains no secrets, only hashes of keys and certificates.</para>
+/// <para>Use Import-EtcdPlan to read the file. Invoke-EtcdPlan refuses the plan if the hosts have changed since it was created.</para>
 /// </remarks>
 /// <example>
-/// <summary>Plan today, run tomorrow</summary>
+/// <summary>Save a plan and run it later</summary>
 /// <code>$topology | Get-EtcdPlan | Export-EtcdPlan ./plan.json; Import-EtcdPlan ./plan.json | Invoke-EtcdPlan</code>
-/// <para>The second part may be another person's, on another day.</para>
+/// <para>Another person can run the second command at a later time.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdPlan", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
 public sealed class ExportEtcdPlanCommand : PSCmdlet
 {
-    /// <summary>The plan.</summary>
+    /// <summary>The plan from Get-EtcdPlan.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true), ValidateNotNull]
     public EtcdPlan Plan { get; set; } = null!;
 
-    /// <summary>The file, taken literally.</summary>
+    /// <summary>The path of the file. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>Replaces a file that is there and differs.</summary>
+    /// <summary>Overwrites an existing file that has different content.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>Writes the file object to the pipeline.</summary>
+    /// <summary>Returns the file that was written.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 

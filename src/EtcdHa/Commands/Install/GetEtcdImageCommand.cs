@@ -11,24 +11,24 @@ namespace EtcdHa.Commands;
 
 /// <summary>Gets the etcd image of a topology or a Kubernetes version, as kubeadm config images list prints it.</summary>
 /// <remarks>
-/// <para>Nothing is contacted: repository and tag come from the table of Kubernetes versions 1.13 to 1.37, by minor and patch. Use it to
-/// pull or mirror the image before the hosts need it.</para>
-/// <para>With -From kubeadm on a host is asked instead, which also knows versions that are newer than this module: its tag is what
-/// New-EtcdTopology wants as -ImageTag for them.</para>
-/// <para>-All gives the whole list of the version, in kubeadm's order: the control plane's images, CoreDNS, pause and etcd.</para>
+/// <para>By default, the cmdlet connects to nothing. The repository and tag come from a built-in table of Kubernetes 1.13 to 1.37, by minor
+/// and patch version. Use the result to pull or mirror the image before the hosts need it.</para>
+/// <para>With -From, the cmdlet runs kubeadm on a host instead. Use this for a Kubernetes version that is newer than this module, and pass
+/// the tag to New-EtcdTopology as -ImageTag.</para>
+/// <para>-All returns every image of the version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</para>
 /// </remarks>
 /// <example>
-/// <summary>The image of a topology</summary>
+/// <summary>Get the etcd image of a topology</summary>
 /// <code>($topology | Get-EtcdImage).Image</code>
-/// <para>Gives, for example, registry.k8s.io/etcd:3.6.8-0.</para>
+/// <para>Returns, for example, registry.k8s.io/etcd:3.6.8-0.</para>
 /// </example>
 /// <example>
-/// <summary>All images of a version, from a mirror</summary>
+/// <summary>List all images of a version in a mirror</summary>
 /// <code>Get-EtcdImage -KubernetesVersion v1.33.13 -ImageRepository registry.example.com/k8s -All | ForEach-Object Image</code>
 /// <para>Prints what kubeadm config images list --kubernetes-version v1.33.13 --image-repository registry.example.com/k8s prints.</para>
 /// </example>
 /// <example>
-/// <summary>A Kubernetes version newer than this module</summary>
+/// <summary>Get the tag for a Kubernetes version that is newer than this module</summary>
 /// <code>$tag = (Get-EtcdImage -From ubuntu@10.0.0.6 -KubernetesVersion v1.99.0).Tag</code>
 /// <para>Runs kubeadm config images list on the host. Give the tag to New-EtcdTopology as -ImageTag.</para>
 /// </example>
@@ -40,41 +40,45 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     private const string ByVersion = "KubernetesVersion";
     private const string ByHost = "Host";
 
-    // The results of a step carry one topology, one a member.
+    // An earlier step sends one result per member, all with the same topology.
     private readonly HashSet<EtcdTopology> _seen = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The topology, or the result of any step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByTopology)]
     [ValidateNotNull]
     [TopologyTransformation(SharesPosition = true)]
     public EtcdTopology? Topology { get; set; }
 
-    /// <summary>Kubernetes versions, vX.Y.Z. Default: the newest that was compared with a real kubeadm; with -From that kubeadm's
-    /// own.</summary>
+    /// <summary>
+    /// The Kubernetes versions (vX.Y.Z). The default is the newest version that was verified against kubeadm. With -From, the default is
+    /// the version of kubeadm on that host.
+    /// </summary>
     [Parameter(Position = 0, ParameterSetName = ByVersion)]
     [Parameter(ParameterSetName = ByHost)]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest compared with kubeadm")]
+    [PSDefaultValue(Help = "the newest version verified against kubeadm")]
     public string[]? KubernetesVersion { get; set; }
 
-    /// <summary>The host whose kubeadm is asked: [user@]host[:port], or what New-EtcdSshTarget makes.</summary>
+    /// <summary>The host on which to run kubeadm, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByHost), ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget From { get; set; } = null!;
 
-    /// <summary>The cluster's image repository, kubeadm's --image-repository; a topology's own repository of etcd wins over it. Default:
-    /// kubeadm's for the version.</summary>
+    /// <summary>
+    /// The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is
+    /// kubeadm's repository for the version.
+    /// </summary>
     [Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = ByVersion)]
     [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io; k8s.gcr.io before 1.25")]
     public string? ImageRepository { get; set; }
 
-    /// <summary>Gives all images of the version, not only etcd's.</summary>
+    /// <summary>Returns all images of the version, not only the etcd image.</summary>
     [Parameter]
     public SwitchParameter All { get; set; }
 
-    /// <summary>With -All: leaves etcd out, as kubeadm does for a control plane whose etcd is external.</summary>
+    /// <summary>With -All, omits the etcd image, as kubeadm does for a control plane with external etcd.</summary>
     [Parameter]
     public SwitchParameter ExternalEtcd { get; set; }
 
@@ -120,7 +124,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     private void Write(EtcdTopology topology, object target)
     {
-        // The other versions can still be looked up.
+        // The error is non-terminating, so that the other versions are still returned.
         this.Attempt(target, () =>
         {
             if (All)

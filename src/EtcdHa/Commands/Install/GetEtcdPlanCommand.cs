@@ -3,26 +3,28 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows everything that would change on the workstation and on all hosts, before anything does.</summary>
+/// <summary>Previews every change that an installation would make on the workstation and on the hosts.</summary>
 /// <remarks>
-/// <para>All hosts are looked at at the same time, over one connection and in one round trip each, and compared with what the single steps
-/// (New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles, Install-EtcdStaticPod) would leave
-/// there. Nothing is written, on the hosts or on the workstation. What is right already has no step.</para>
-/// <para>Each step names host, path or unit, hash, owner and mode before and after, the reason, the difference of a text file that is
-/// replaced, whether a unit or a running etcd restarts, and what that means for the quorum. Of keys and certificates there are hashes only,
-/// and none yet of those that are still to be made. A new cluster's initial-cluster-token is made here and kept in the plan.</para>
-/// <para>A host that cannot be looked at, or is not fit, is an error of its own, and there is no plan then: -Member leaves it out. The plan
-/// goes to Invoke-EtcdPlan, at once or later from the file that Export-EtcdPlan writes.</para>
+/// <para>The cmdlet inspects all hosts in parallel, with one connection and one round trip each. It compares them with the result of
+/// New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. It changes
+/// nothing. Anything that is already up to date has no step. The plan also warns about known advisories for the etcd version.</para>
+/// <para>Each step shows the host, the path or unit, the reason, and the hash, owner and mode before and after. It also shows the diff of a
+/// replaced text file, any restart of a unit or a running etcd, and the effect on the quorum.</para>
+/// <para>Keys and certificates appear only as hashes, and have no hash if they do not exist yet. For a new cluster, the
+/// initial-cluster-token is generated and stored in the plan.</para>
+/// <para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. Use -Member to
+/// exclude the host. Pass the plan to Invoke-EtcdPlan, or save it with Export-EtcdPlan.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>See what would change</summary>
+/// <summary>Preview the changes</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Get-EtcdPlan</code>
-/// <para>One block a host: + created, ~ updated, ! restarted; the summary last.</para>
+/// <para>Shows one block for each host, followed by a summary. + means created, ~ updated, and ! restarted.</para>
 /// </example>
 /// <example>
-/// <summary>Look at single steps</summary>
+/// <summary>Find the steps that restart etcd</summary>
 /// <code>$plan = $topology | Get-EtcdPlan; $plan.Steps | Where-Object RestartsEtcd</code>
-/// <para>The steps that restart a running etcd.</para>
+/// <para>Returns the steps that restart a running etcd.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdPlan")]
 [OutputType(typeof(EtcdPlan))]

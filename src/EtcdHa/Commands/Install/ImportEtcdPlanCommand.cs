@@ -6,15 +6,15 @@ namespace EtcdHa.Commands;
 
 /// <summary>Reads a plan that Export-EtcdPlan wrote.</summary>
 /// <remarks>
-/// <para>The file is read strictly: an unknown or missing field, or another version, is an error. Invoke-EtcdPlan plans anew from the
-/// topology and the settings in it, and refuses a plan that shows anything else than what it would do.</para>
-/// <para>Whose plan it is nobody can tell from a file: who may write it may put another topology there, with steps that fit. Read what is
-/// shown, image, folder and topology included, before you run a plan from a place where others write.</para>
+/// <para>An unknown field, a missing field, or another format version causes an error. Invoke-EtcdPlan creates the plan again from the
+/// topology and settings in the file, and refuses the file if the steps differ.</para>
+/// <para>A plan file is not signed. Anyone who can write to it can replace the topology and the steps. If others can write to the file,
+/// review the plan before you run it, including the image, the folder and the topology.</para>
 /// </remarks>
 /// <example>
-/// <summary>Look at a saved plan</summary>
+/// <summary>Review a saved plan</summary>
 /// <code>Import-EtcdPlan ./plan.json</code>
-/// <para>Shows it as Get-EtcdPlan did.</para>
+/// <para>Shows the plan in the same format as Get-EtcdPlan.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdPlan", DefaultParameterSetName = ByPath)]
 [OutputType(typeof(EtcdPlan))]
@@ -23,13 +23,13 @@ public sealed class ImportEtcdPlanCommand : PSCmdlet
     private const string ByPath = "Path";
     private const string ByLiteralPath = "LiteralPath";
 
-    /// <summary>Plan files; wildcards are allowed.</summary>
+    /// <summary>The paths of the plan files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByPath)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Plan files, taken literally.</summary>
+    /// <summary>The paths of the plan files. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]

@@ -16,6 +16,7 @@ namespace EtcdHa.Commands;
 /// the error has the last lines of its log.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Set up a cluster</summary>
@@ -31,21 +32,25 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class InstallEtcdClusterCommand : ProcedureCommand
 {
-    /// <summary>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says
-    /// whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The
-    /// member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</summary>
+    /// <summary>
+    /// Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an
+    /// error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID
+    /// and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.
+    /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 
-    /// <summary>Seconds a kubelet has to come up after its restart.</summary>
+    /// <summary>
+    /// How long to wait for a kubelet to start after its restart. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 600)]
     public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Seconds the cluster has to become healthy.</summary>
+    /// <summary>How long to wait for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>Does not check the hosts as Test-EtcdHost does.</summary>
+    /// <summary>Skips the preflight checks of Test-EtcdHost.</summary>
     [Parameter]
     public SwitchParameter SkipHostCheck { get; set; }
 
@@ -55,7 +60,10 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }
 
-    /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for.</summary>
+    /// <summary>
+    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
+    /// problems to clear.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 

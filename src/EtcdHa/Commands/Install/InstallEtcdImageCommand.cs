@@ -6,22 +6,23 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Pulls the etcd image, and the one every pod begins with, on every host before the kubelet needs them.</summary>
+/// <summary>Pulls the etcd image and the sandbox (pause) image on every host before the kubelet needs them.</summary>
 /// <remarks>
-/// <para>The image is the one the static pod manifest names. It is pulled with a program the host has, the first that fits its container
-/// runtime: crictl or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, docker for Docker Engine. A host that has the
-/// images already is left alone.</para>
+/// <para>The cmdlet pulls the image that the static pod manifest names. It uses the first available tool for the container runtime: crictl
+/// or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, and docker for Docker Engine. A host that already has the images
+/// is not changed.</para>
 /// <para>ctr gets the mirrors and certificates in containerd's config_path. It does not use containerd's registry credentials, its proxy or
 /// the deprecated setting registry.mirrors. Install crictl on a host that needs one of these.</para>
-/// <para>Every pod begins with a sandbox image (pause), and without it no static pod starts. Which one it is, the container runtime's
-/// configuration says, not kubeadm; it is a step of its own in the result.</para>
-/// <para>A registry that cannot be reached then shows here, with the program's own words, and not as a static pod that does not
-/// start.</para>
+/// <para>No static pod can start without the sandbox image. The configuration of the container runtime selects that image, not kubeadm. It
+/// appears as a separate step in the result.</para>
+/// <para>If a registry is unreachable, you get the error message of the pull tool now, instead of a static pod that does not start
+/// later.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Pull on all hosts</summary>
+/// <summary>Pull the images on all hosts</summary>
 /// <code>$topology | Install-EtcdImage</code>
-/// <para>All hosts at once; one row a host.</para>
+/// <para>Pulls on all hosts in parallel and returns one row for each host.</para>
 /// </example>
 /// <example>
 /// <summary>Pull over a slow connection</summary>
@@ -32,7 +33,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdHostImage))]
 public sealed class InstallEtcdImageCommand : StepCommand
 {
-    /// <summary>Seconds the pull may take.</summary>
+    /// <summary>How long to wait for the pull. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(600);
 

@@ -6,28 +6,31 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes the kubelet of every host a service manager for etcd: drop-in, KubeletConfiguration, restart, check.</summary>
+/// <summary>Configures the kubelet on every host as the service manager for etcd.</summary>
 /// <remarks>
-/// <para>The drop-in has the page's name, 20-etcd-service-manager.conf, which systemd reads after kubeadm's. The KubeletConfiguration lies
-/// outside kubelet.service.d by default, because systemd would read a *.conf file there as a drop-in too; the kubelet field of the topology
-/// sets other paths, the cgroup driver, the container runtime and additional settings (see about_EtcdHa_Topology).</para>
-/// <para>The files are those of the documented page as it was for the kubelet that is found on the host: up to 1.26 a drop-in with flags
-/// only, since 1.27 a drop-in and a KubeletConfiguration. Container runtime and cgroup driver are found on the host, too: containerd,
-/// CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. A flag the kubelet no longer has, several runtimes, or a cgroup
-/// driver that is not the runtime's is an error before anything is touched. A KubeletConfiguration left from another generation stays and
-/// has no effect, as no drop-in names it.</para>
-/// <para>A drop-in or KubeletConfiguration with settings of somebody's own is replaced, too: a warning names what the kubelet will no
-/// longer be given, and the file stays beside the new one, its name followed by the first digits of its hash, which systemd does not
-/// read.</para>
-/// <para>The kubelet is restarted only when something changed, when it does not run, or when it runs without this configuration. It is up
-/// when it listens on its healthz port and its journal tells that its start is through, or else when it has run for three quarters of a
-/// second. When it does not get so far, the error ends with its journal. Beside an etcd that runs the kubelet is restarted on one host at a
-/// time, the next one when the cluster is healthy.</para>
+/// <para>The cmdlet writes a systemd drop-in and a KubeletConfiguration, restarts the kubelet, and verifies that it runs. As in the kubeadm
+/// guide, the drop-in is named 20-etcd-service-manager.conf, so systemd reads it after kubeadm's drop-in.</para>
+/// <para>By default, the KubeletConfiguration is stored outside kubelet.service.d, because systemd would read a *.conf file there as a
+/// drop-in. Use the kubelet field of the topology to set other paths, the cgroup driver, the container runtime and additional settings (see
+/// about_EtcdHa_Topology).</para>
+/// <para>The files follow the kubeadm guide for the kubelet version on the host. Up to 1.26, there is only a drop-in with flags. Since
+/// 1.27, there is also a KubeletConfiguration. A leftover KubeletConfiguration that no drop-in uses is kept and has no effect.</para>
+/// <para>The container runtime and cgroup driver are detected on the host: containerd, CRI-O, Docker with cri-dockerd, or Docker alone
+/// before Kubernetes 1.24. An unsupported kubelet flag, several runtimes, or a cgroup driver that does not match the runtime causes an
+/// error before anything is changed.</para>
+/// <para>A drop-in or KubeletConfiguration with custom settings is also replaced, and a warning lists the settings that are dropped. The
+/// old file is kept next to the new one, with the first digits of its hash appended to its name. systemd ignores that file.</para>
+/// <para>The kubelet is restarted only if a file changed, if it is not running, or if it runs without this configuration. It counts as
+/// started when it listens on its healthz port and its journal reports a completed startup, or otherwise after it has run for 0.75 seconds.
+/// If it does not start, the error includes its journal.</para>
+/// <para>If etcd is running, the kubelets restart one at a time, each after the cluster is healthy. By default, the cmdlet prompts for
+/// confirmation only before it disrupts a running etcd.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Configure all hosts</summary>
 /// <code>$topology | Install-EtcdKubeletService</code>
-/// <para>All hosts at once; one row a host.</para>
+/// <para>Configures all hosts in parallel and returns one row for each host.</para>
 /// </example>
 /// <example>
 /// <summary>Allow cgroup v1</summary>
@@ -38,7 +41,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdKubeletService))]
 public sealed class InstallEtcdKubeletServiceCommand : DisruptiveStepCommand
 {
-    /// <summary>Seconds the kubelet has to come up.</summary>
+    /// <summary>How long to wait for the kubelet to start. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 600)]
     public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 

@@ -5,16 +5,19 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Puts the etcd static pod manifest into every host's manifest folder; the kubelet then starts etcd.</summary>
+/// <summary>Installs the etcd static pod manifest on every host so that the kubelet starts etcd.</summary>
 /// <remarks>
-/// <para>The manifest is the one that kubeadm init phase etcd local writes, byte for byte, or is written by kubeadm on the host with
-/// -Generator Kubeadm. It is renamed into the folder, never written there: the kubelet runs every file it finds. The data directory is made
-/// with mode 0700. A manifest that differs only in the order of its flags is left as it is.</para>
-/// <para>The member's files are checked first over the same connection, and a host whose files are wrong is refused. Hosts where no etcd
-/// runs are started together, because a new cluster forms only when a majority is up.</para>
-/// <para>A member that runs and whose manifest changes is restarted, one at a time, the leader last, each only when the others have served
-/// for 5 seconds. One that does not come back gets its old manifest again, and no other is touched. Another data directory, name, peer URL
-/// or initial cluster of a member that runs or has run is refused: it would start as a new, empty one.</para>
+/// <para>The manifest is identical to the output of kubeadm init phase etcd local. With -Generator Kubeadm, kubeadm on the host writes it.
+/// The file is written elsewhere and renamed into the manifest folder, because the kubelet runs every file in that folder. The data
+/// directory is created with mode 0700. A manifest that differs only in flag order is not changed.</para>
+/// <para>The cmdlet first checks the member's files and refuses a host whose files are invalid. Members that are not running start
+/// together, because a new cluster forms only when a majority is up.</para>
+/// <para>Running members whose manifest changes restart one at a time, the leader last, each after the others have been healthy for 5
+/// seconds. If a member does not recover, its old manifest is restored and the remaining members are not changed. By default, the cmdlet
+/// prompts for confirmation only before it disrupts a running etcd.</para>
+/// <para>The cmdlet refuses to change the data directory, name, peer URL or initial cluster of a member that has already run, because etcd
+/// would start as a new, empty member.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Start etcd and wait for it</summary>
@@ -24,19 +27,21 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Let kubeadm write the manifests</summary>
 /// <code>$topology | Install-EtcdStaticPod -Generator Kubeadm</code>
-/// <para>Has kubeadm on each host write the manifest from the copied configuration.</para>
+/// <para>kubeadm on each host writes the manifest from the copied configuration.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdStaticPod))]
 public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
 {
-    /// <summary>What writes the manifest: Native (EtcdHa, the default) or Kubeadm (kubeadm on the host).</summary>
+    /// <summary>The tool that generates the manifest: Native (EtcdHa, the default) or Kubeadm (kubeadm on the host).</summary>
     [Parameter]
     public EtcdManifestGenerator Generator { get; set; }
 
-    /// <summary>What is done about data that an earlier member left where none is installed: Refuse (the default) is an error that says
-    /// whose it is, MoveAside renames it with a time stamp, Adopt goes on with it when its member and cluster ID are the expected ones. The
-    /// member's own data, proved by the cluster's own token, is always gone on with; nothing is deleted.</summary>
+    /// <summary>
+    /// Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an
+    /// error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID
+    /// and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.
+    /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 

@@ -24,6 +24,7 @@ namespace EtcdHa.Commands;
 /// is refused without -AllowQuorumLoss.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Review a plan, then run it</summary>
@@ -44,36 +45,43 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     private RunIdentity? _run;
     private bool _isWhatIf;
 
-    /// <summary>The plan.</summary>
+    /// <summary>The plan from Get-EtcdPlan or Import-EtcdPlan.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true), ValidateNotNull]
     public EtcdPlan Plan { get; set; } = null!;
 
-    /// <summary>How many hosts are worked on at the same time.</summary>
+    /// <summary>The maximum number of hosts to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
-    /// <summary>Seconds a kubelet has to come up after its restart.</summary>
+    /// <summary>
+    /// How long to wait for a kubelet to start after its restart. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 600)]
     public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Seconds the cluster has to become healthy, at the end and around each restart of a running member.</summary>
+    /// <summary>
+    /// How long to wait for the cluster to become healthy, at the end and before and after each restart of a running member. Specify a
+    /// duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>Runs also a plan by which the running cluster stops answering, after waiting for what can be waited for.</summary>
+    /// <summary>Runs the plan even if the cluster loses its quorum. The cmdlet first waits for temporary problems to clear.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host,
-    /// and given to sudo when it asks. Jump hosts do not get it.</summary>
+    /// <summary>
+    /// The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys,
+    /// and is also used for sudo. It is not sent to jump hosts.
+    /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
-    /// <summary>What sudo on the hosts asks for. Default: the password of -Credential.</summary>
+    /// <summary>The password for sudo. The default is the password of -Credential.</summary>
     [Parameter]
     public SecureString? SudoPassword { get; set; }
 
-    /// <summary>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</summary>
+    /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
@@ -111,7 +119,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
             }
             catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && _plans.Count > 1)
             {
-                // The other plans are for other clusters.
+                // The error is non-terminating, because the other plans are for other clusters.
                 pipeline.WriteError(ErrorRecords.From(e, plan, plan.Topology.ToString()));
             }
         }

@@ -5,12 +5,14 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes one kubeadm configuration a member into the staging folder.</summary>
+/// <summary>Creates a kubeadm configuration file for each member in the staging folder.</summary>
 /// <remarks>
-/// <para>Each is the documented page's document for that host, staging/member/kubeadmcfg.yaml. The same topology gives the same bytes; a
-/// file that is already right is left alone.</para>
-/// <para>The staging folder also keeps the topology, topology.yaml, and with it the initial-cluster-token: a topology whose token was made
-/// up takes the folder's. The result carries the topology with that token, so pipe it on.</para>
+/// <para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm guide shows. The same topology always produces the same
+/// file. A file that is up to date is not changed.</para>
+/// <para>The cmdlet also saves the topology, including its initial-cluster-token, as topology.yaml. If the token was generated and the
+/// folder already has one, the folder's token is used. The result contains the topology with that token, so pipe it to the next
+/// step.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write all configurations</summary>
@@ -23,18 +25,20 @@ namespace EtcdHa.Commands;
 /// <para>Shows the document of one member.</para>
 /// </example>
 /// <example>
-/// <summary>Write the old page's shape</summary>
+/// <summary>Write the format of the old kubeadm guide</summary>
 /// <code>$members | New-EtcdTopology -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -ClusterConfigurationOnly -StagingPath
 /// ./old-page</code>
-/// <para>Writes v1beta2 as the page had it until 2022, without InitConfiguration, to compare with what is in place.</para>
+/// <para>Writes v1beta2 without InitConfiguration, as the guide did until 2022, so that you can compare it with existing files.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdKubeadmConfig", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdKubeadmConfig))]
 public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
 {
-    /// <summary>Writes ClusterConfiguration alone, as the documented page did for v1beta1 and v1beta2. It is wrong: without
-    /// InitConfiguration kubeadm takes name and address of the machine it runs on, and every member's certificates carry HOST0's
-    /// (kubernetes/website#31287).</summary>
+    /// <summary>
+    /// Writes only ClusterConfiguration, as the kubeadm guide did for v1beta1 and v1beta2. That format has a bug: without
+    /// InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0
+    /// (kubernetes/website#31287).
+    /// </summary>
     [Parameter]
     public SwitchParameter ClusterConfigurationOnly { get; set; }
 

@@ -6,13 +6,14 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes one etcd static pod manifest a member into the staging folder, without reaching any host.</summary>
+/// <summary>Creates the etcd static pod manifest for each member in the staging folder, without connecting to any host.</summary>
 /// <remarks>
-/// <para>Each is what kubeadm init phase etcd local of the topology's Kubernetes version writes for that host, as staging/member/etcd.yaml.
-/// Install-EtcdStaticPod makes the same manifest on the host itself; this is for reading it beforehand, keeping it in git, or bringing it
-/// to the host by other means. The same topology gives the same bytes; a file that is already right is left alone.</para>
-/// <para>The staging folder also keeps the topology, topology.yaml, and with it the initial-cluster-token, as New-EtcdKubeadmConfig does.
-/// The result carries the topology with that token, so pipe it on.</para>
+/// <para>The cmdlet writes MEMBER/etcd.yaml with the content that kubeadm init phase etcd local writes for the topology's Kubernetes
+/// version. Install-EtcdStaticPod generates the same manifest itself. Use this cmdlet to review the manifest, store it in git, or deploy it
+/// with another tool.</para>
+/// <para>The same topology always produces the same file. A file that is up to date is not changed.</para>
+/// <para>Like New-EtcdKubeadmConfig, the cmdlet also saves the topology and its initial-cluster-token as topology.yaml. The result contains
+/// the topology with that token, so pipe it to the next step.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write all manifests</summary>
@@ -20,9 +21,9 @@ namespace EtcdHa.Commands;
 /// <para>Writes staging/infra0/etcd.yaml and so on.</para>
 /// </example>
 /// <example>
-/// <summary>Compare with what runs on a host</summary>
+/// <summary>Compare a manifest with the one on a host</summary>
 /// <code>$topology | New-EtcdStaticPodManifest -Member infra0 | Select-Object Sha256, Path</code>
-/// <para>On the host, sha256sum /etc/kubernetes/manifests/etcd.yaml prints the same when the manifest is up to date.</para>
+/// <para>If the host is up to date, sha256sum /etc/kubernetes/manifests/etcd.yaml prints the same hash.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdStaticPodManifest", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdStaticPodManifest))]

@@ -8,21 +8,23 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Checks the documented page's lists of files on every host, and the certificates in them.</summary>
+/// <summary>Verifies the files and certificates that the kubeadm guide requires on every host.</summary>
 /// <remarks>
-/// <para>One row a file: it is there, owned by root with the right mode; certificates chain to the host's CA, carry the right names and
-/// usages and are in date; each key belongs to its certificate; nothing else lies in the certificates directory, above all no CA key where
-/// it must not be. What the staging folder still holds is compared too. Private keys stay on the host.</para>
+/// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct mode. Certificates must
+/// chain to the host's CA, have the correct names and usages, and be currently valid. Each key must match its certificate.</para>
+/// <para>The certificates directory must contain no other files, especially no unexpected CA key. Files in the staging folder are also
+/// compared. Private keys stay on the host.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Show what is wrong</summary>
+/// <summary>Find files that have a problem</summary>
 /// <code>$topology | Test-EtcdMemberFiles -StagingPath ./etcd-staging | Where-Object { -not $_.Passed }</code>
-/// <para>What is wrong, if anything.</para>
+/// <para>Returns only the files that failed a check.</para>
 /// </example>
 /// <example>
-/// <summary>Go on only when all is right</summary>
+/// <summary>Continue only if all files are valid</summary>
 /// <code>if ($topology | Test-EtcdMemberFiles -Quiet) { $topology | Install-EtcdStaticPod }</code>
-/// <para>One Boolean for all hosts: true when every file of every host is right.</para>
+/// <para>Returns $true if every file on every host passes.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdMemberFiles", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdFileCheck), ParameterSetName = [Rows])]
@@ -34,14 +36,14 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
 
     private int _wrong;
 
-    /// <summary>Gives one Boolean instead of rows; false also when a host could not be looked at.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and every file passes.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Checking member files";
     private protected override string? Effect => null;
 
-    // A folder that is not there has nothing to differ from.
+    // Without this check, a mistyped staging path would silently skip the comparison.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task RunAsync(

@@ -6,41 +6,48 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Clears the alarms of a running cluster, each once what it was raised for is seen to be over.</summary>
+/// <summary>Clears NOSPACE and CORRUPT alarms, and with -Recover frees space in a full database.</summary>
 /// <remarks>
-/// <para>NoSpace is cleared when every member's database is below 90 % of its quota. With -Recover room is made first, in the order that
-/// works: old revisions are forgotten (compaction), every database is defragmented, one member after the other, the leader last, and the
-/// sizes are looked at. Nothing of the current data is deleted. Where that is not enough, the alarm stays.</para>
-/// <para>Corrupt is cleared when all members have the same data. Where one has not, it is named: Repair-EtcdMember brings it back with the
-/// others' data and clears the alarm.</para>
-/// <para>One alarm stops the writes of all members, so that all are cleared, whichever member is named.</para>
-/// <para>When it ends without an error the alarms are gone, and the cluster was seen to take a write.</para>
+/// <para>The cmdlet clears an alarm only after it has verified that the cause is gone. NoSpace is cleared when every member's database is
+/// below 90% of its quota.</para>
+/// <para>With -Recover, the cmdlet first compacts old revisions. It then defragments the members one at a time, the leader last, and checks
+/// the sizes. Current data is never deleted. If this does not free enough space, the alarm stays.</para>
+/// <para>Corrupt is cleared when all members have the same data. Otherwise, the error names the member that differs. Repair-EtcdMember
+/// replaces that member's data and clears the alarm.</para>
+/// <para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</para>
+/// <para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member, with -Recover.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>
-/// <summary>The database is full</summary>
+/// <summary>Recover from a full database</summary>
 /// <code>$topology | Clear-EtcdAlarm -Recover</code>
-/// <para>Asks first, and shows what became of each database.</para>
+/// <para>Prompts for confirmation, then compacts and defragments each database and clears the alarm.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Clear, "EtcdAlarm", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
 {
-    /// <summary>Makes room in full databases first.</summary>
+    /// <summary>Compacts and defragments the databases before the alarm is cleared.</summary>
     [Parameter]
     public SwitchParameter Recover { get; set; }
 
-    /// <summary>How many of the newest revisions -Recover keeps. Clients that watch or read from an older one have to list anew, as API
-    /// servers do by themselves. Where large values were written often, keep fewer.</summary>
+    /// <summary>
+    /// The number of most recent revisions that -Recover keeps. Clients that watch or read an older revision must list again; API servers
+    /// do this automatically. Keep fewer revisions if large values are written often.
+    /// </summary>
     [Parameter, ValidateRange(0, long.MaxValue)]
     public long KeepRevision { get; set; } = 1000;
 
-    /// <summary>Goes on also where the cluster stops answering meanwhile, such as one with a single member.</summary>
+    /// <summary>Continues even if the cluster loses its quorum during the operation, for example because it has a single member.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to defragment each member, and for the cluster to become healthy afterwards. Specify a duration
+    /// such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

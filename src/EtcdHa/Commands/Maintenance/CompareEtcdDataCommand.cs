@@ -1,21 +1,22 @@
 namespace EtcdHa.Commands;
 
-/// <summary>Tells whether the members of a running cluster have the same data: each hashes all its keys at one revision.</summary>
+/// <summary>Checks for data corruption by comparing the members' hashes of all keys at the same revision.</summary>
 /// <remarks>
-/// <para>A member whose data differs answers as if nothing were wrong. Where most members agree, the odd one out is named, and
-/// Repair-EtcdMember brings it back with the others' data. With one against one nobody can tell who is right. A member that does not answer
-/// is Unknown, never the same.</para>
-/// <para>It reads every key of every member: once a day is often enough. Nothing is changed.</para>
+/// <para>A member with inconsistent data still responds normally. If a majority agrees, the cmdlet identifies the member that differs, and
+/// Repair-EtcdMember can replace its data. Without a majority, the correct data cannot be determined. A member that does not respond is
+/// reported as Unknown.</para>
+/// <para>The check reads every key on every member, so once a day is usually enough. The cmdlet changes nothing.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
-/// <summary>After a power cut</summary>
+/// <summary>Check the data after a power failure</summary>
 /// <code>$topology | Compare-EtcdData</code>
-/// <para>One row a member.</para>
+/// <para>Returns one row for each member.</para>
 /// </example>
 /// <example>
-/// <summary>Bring the odd one out back</summary>
+/// <summary>Repair a member whose data differs</summary>
 /// <code>$topology | Compare-EtcdData | Where-Object State -eq Differs | Repair-EtcdMember</code>
-/// <para>Asks first.</para>
+/// <para>Prompts for confirmation before the repair.</para>
 /// </example>
 [Cmdlet(VerbsData.Compare, "EtcdData")]
 [OutputType(typeof(EtcdDataComparison))]

@@ -1,14 +1,16 @@
 namespace EtcdHa.Commands;
 
-/// <summary>Shows the alarms that are raised in a running cluster: which member each is about, what it means, and what to do.</summary>
+/// <summary>Gets the active alarms of a cluster, with the affected member, the meaning, and the remedy.</summary>
 /// <remarks>
-/// <para>One member's alarm stops the writes of the whole cluster, and stays until it is cleared, also when its cause is gone. Nothing is
-/// changed; no row means no alarm.</para>
+/// <para>An alarm on one member blocks writes on the whole cluster. It stays active until it is cleared, even if its cause is gone. If
+/// there is no alarm, the cmdlet returns nothing. It changes nothing.</para>
+/// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>
-/// <summary>Is there an alarm?</summary>
+/// <summary>Check for alarms</summary>
 /// <code>$topology | Get-EtcdAlarm</code>
-/// <para>NoSpace: a database has reached its quota. Corrupt: a member's data is not the others'.</para>
+/// <para>NoSpace means that a database has reached its quota. Corrupt means that a member's data differs from the other members'
+/// data.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdAlarm")]
 [OutputType(typeof(EtcdAlarm))]
@@ -17,7 +19,7 @@ public sealed class GetEtcdAlarmCommand : ClusterCommand
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Asking for alarms";
+    private protected override string Activity => "Getting alarms";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -3,32 +3,39 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Reads the members' metrics and tells which are above what etcd's documentation calls well.</summary>
+/// <summary>
+/// Measures disk latency, network latency and other performance metrics, and compares them with etcd's recommended limits.
+/// </summary>
 /// <remarks>
-/// <para>They are read through each host's SSH connection: etcd tells them on the host only (http://127.0.0.1:2381/metrics). Nothing is
-/// changed.</para>
-/// <para>Limits of etcd's FAQ, in 99 of 100 cases: an entry of the log is on the disk within 10 ms (LogSync), a batch in the database
-/// within 25 ms (DatabaseCommit). What is slower makes leaders change; a faster disk of its own for etcd helps.</para>
-/// <para>Limits of the alerts that etcd's project maintains (contrib/mixin): 150 ms to another member and back (PeerRoundTrip), 4 changes
-/// of the leader and 5 failed writes in 15 minutes, 95 % of the quota (DatabaseSize; see Optimize-EtcdDatabase). For writes that wait, and
-/// requests that took too long, there is none: they should not grow.</para>
-/// <para>What is counted is counted since etcd's start, and shown as the average of 15 minutes. -Interval measures anew.</para>
+/// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on the host (http://127.0.0.1:2381/metrics). It changes
+/// nothing.</para>
+/// <para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (LogSync) and 25 ms to commit a
+/// database batch (DatabaseCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</para>
+/// <para>The other limits come from etcd's alert rules (contrib/mixin): a round trip of 150 ms to another member (PeerRoundTrip), 4 leader
+/// changes and 5 failed writes in 15 minutes, and 95% of the quota (DatabaseSize; see Optimize-EtcdDatabase). Pending writes and slow
+/// requests have no limit, but they should not increase.</para>
+/// <para>By default, counters cover the time since etcd started and are shown as an average per 15 minutes. Use -Interval to measure
+/// current values.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
-/// <summary>Is anything above its limit?</summary>
+/// <summary>Find metrics that exceed their limit</summary>
 /// <code>$topology | Measure-EtcdCluster | Where-Object { -not $_.Passed }</code>
-/// <para>No row and no error: all is well.</para>
+/// <para>If there is no output and no error, all metrics are within their limits.</para>
 /// </example>
 /// <example>
-/// <summary>How fast are the disks now?</summary>
+/// <summary>Measure the current disk latency</summary>
 /// <code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq LogSync</code>
-/// <para>Of the next ten seconds, one row a member.</para>
+/// <para>Measures for ten seconds and returns one row for each member.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Measure, "EtcdCluster")]
 [OutputType(typeof(EtcdMeasurement))]
 public sealed class MeasureEtcdClusterCommand : ClusterCommand
 {
-    /// <summary>Seconds to measure. Default: what was counted since etcd's start.</summary>
+    /// <summary>
+    /// How long to measure. By default, the values cover the time since etcd started. Specify a duration such as 90s or 5m, or a number of
+    /// seconds.
+    /// </summary>
     [Parameter, Duration(0, 86400)]
     public TimeSpan Interval { get; set; }
 

@@ -4,13 +4,16 @@ using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Has the leader of a running cluster hand its leadership to another member.</summary>
+/// <summary>Transfers the leadership of a running cluster to another member.</summary>
 /// <remarks>
-/// <para>Members that restart hand it over by themselves; this is for a host that is to be relieved first. A member that does not serve, or
-/// is a learner, is refused. It is over within 5 seconds, and what it shows was seen afterwards.</para>
+/// <para>Use this cmdlet to take load off a host before maintenance. You do not need it before a restart, which transfers the leadership
+/// automatically.</para>
+/// <para>An unhealthy member or a learner is refused. The transfer finishes within 5 seconds. The result shows the cluster after the
+/// transfer.</para>
+/// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
-/// <summary>Let infra1 lead</summary>
+/// <summary>Make infra1 the leader</summary>
 /// <code>$topology | Move-EtcdLeader -To infra1</code>
 /// <para>Shows the cluster with its new leader.</para>
 /// </example>
@@ -18,15 +21,15 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdQuorum))]
 public sealed class MoveEtcdLeaderCommand : ClusterCommand
 {
-    /// <summary>Name of the member that is to lead. Default: the one that is most up to date.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the most up to date")]
+    /// <summary>The name of the new leader. The default is the member that is most up to date.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the most up-to-date member")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string? To { get; set; }
 
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Moving the leadership";
+    private protected override string Activity => "Transferring the leadership";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
@@ -42,7 +45,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
         }
 
         string leader = view.Quorum.Leader ?? cluster.Topology.ToString();
-        string effect = $"Hand the leadership to {To ?? "another member"}";
+        string effect = $"Transfer the leadership to {To ?? "another member"}";
         if (await cluster.Pipeline.ShouldProcessAsync(leader, effect))
         {
             await LeaderMove.RunAsync(cluster.Etcd, view, [], To, cluster.Pipeline.WriteVerbose, cancellationToken);

@@ -6,55 +6,62 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Defragments the members' databases where it pays, one member after the other, the leader last.</summary>
+/// <summary>Defragments (defrag) the members' databases to reclaim disk space, one member at a time.</summary>
 /// <remarks>
-/// <para>etcd keeps the space of what was deleted for later use; defragmentation gives it back to the disk. The member answers nobody
-/// meanwhile, so it is done only while all others are well, and the leader hands its leadership over first. A member that fails ends the
-/// command: no other is touched.</para>
-/// <para>It pays where 45 % and 100 MiB of a database are free, or, above 80 % of its quota, 20 %. The others are shown as
-/// Unchanged.</para>
-/// <para>etcd writes what is in use to a new file beside the old one. A member whose disk has no room for it is left alone.</para>
-/// <para>The kubelet restarts an etcd that answers nobody for 80 seconds. The first member's speed tells how long the next one would take;
-/// where that is more than 60 seconds it is refused, and -Offline is the way: etcd is stopped, defragmented by the tool of its own image,
-/// and started again.</para>
+/// <para>etcd keeps the space of deleted data for reuse. Defragmentation returns that space to the file system. A member does not respond
+/// while it is defragmented, so the cmdlet proceeds only while all other members are healthy. The leader is last and transfers its
+/// leadership first. If a member fails, the remaining members are not changed.</para>
+/// <para>By default, a database is defragmented if at least 45% and 100 MiB of it are free. Above 80% of the quota, 20% is enough. Other
+/// members are reported as Unchanged.</para>
+/// <para>etcd writes the live data to a new file next to the old one. A member without enough disk space for that file is not
+/// defragmented.</para>
+/// <para>The kubelet restarts an etcd that does not respond for 80 seconds. The cmdlet estimates the duration from the speed of the first
+/// member, and refuses a member that would take more than 60 seconds. In that case, use -Offline, which stops etcd, defragments it with the
+/// tool in its image, and starts it again.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>
-/// <summary>What would it bring?</summary>
+/// <summary>Preview how much space would be reclaimed</summary>
 /// <code>$topology | Optimize-EtcdDatabase -WhatIf</code>
-/// <para>Names the members that it would defragment, with how much of their databases is free.</para>
+/// <para>Lists the members that would be defragmented, with the free space in their databases.</para>
 /// </example>
 /// <example>
-/// <summary>Defragment whatever is free</summary>
+/// <summary>Defragment a member regardless of the thresholds</summary>
 /// <code>$topology | Optimize-EtcdDatabase -Member infra1 -MinimumFreePercent 0 -MinimumFree 0</code>
-/// <para>Also where it hardly pays.</para>
+/// <para>Defragments infra1 even if little space is free.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Optimize, "EtcdDatabase", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
 {
-    /// <summary>How much of a database must be free, in percent.</summary>
+    /// <summary>The minimum percentage of free space in a database for it to be defragmented.</summary>
     [Parameter, ValidateRange(0, 100)]
     public int MinimumFreePercent { get; set; } = 45;
 
-    /// <summary>How much of a database must be free, in bytes.</summary>
+    /// <summary>The minimum free space in a database, in bytes, for it to be defragmented.</summary>
     [Parameter, ValidateRange(0, long.MaxValue)]
     public long MinimumFree { get; set; } = 100L << 20;
 
-    /// <summary>Stops each etcd for it, for a database that takes more than a minute.</summary>
+    /// <summary>Stops each member during its defragmentation. Use this for a database that takes more than a minute.</summary>
     [Parameter]
     public SwitchParameter Offline { get; set; }
 
-    /// <summary>Seconds between two members, in which clients that were kept waiting catch up.</summary>
+    /// <summary>
+    /// The pause between members, which lets delayed clients catch up. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(0, 3600)]
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Goes on also where the cluster stops answering meanwhile, such as one with a single member.</summary>
+    /// <summary>Continues even if the cluster loses its quorum during the operation, for example because it has a single member.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow each member's defragmentation, and to serve again after it.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to defragment each member, and for the cluster to become healthy afterwards. Specify a duration
+    /// such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

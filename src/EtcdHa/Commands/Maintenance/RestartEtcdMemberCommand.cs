@@ -6,34 +6,42 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Restarts members of a running cluster, one at a time, the leader last, each only while the cluster can do without it.</summary>
+/// <summary>Performs a rolling restart of members, one at a time, without losing the quorum.</summary>
 /// <remarks>
-/// <para>The next member is restarted when every one that served before serves again, and has for 5 seconds. The leader hands its
-/// leadership over first. A member that does not come back ends the command: no other is touched. Each result was seen: another process,
-/// which serves.</para>
+/// <para>The next member restarts only after all previously healthy members have been healthy for 5 seconds. The leader restarts last and
+/// transfers its leadership first.</para>
+/// <para>The cmdlet verifies that each member has a new, healthy process. If a member does not recover, the remaining members are not
+/// restarted.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRestart for each member.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
 /// <summary>Restart all members</summary>
 /// <code>$topology | Restart-EtcdMember</code>
-/// <para>Asks once, then takes one after the other.</para>
+/// <para>Prompts once, then restarts the members one at a time.</para>
 /// </example>
 /// <example>
 /// <summary>Restart one member</summary>
 /// <code>$topology | Restart-EtcdMember -Member infra1 -Confirm:$false</code>
-/// <para>Refused where the others would not keep the cluster up.</para>
+/// <para>The restart is refused if the other members would not have a quorum.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Restart, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RestartEtcdMemberCommand : ProcedureCommand
 {
-    /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for.</summary>
+    /// <summary>
+    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
+    /// problems to clear.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow each restart, the kubelet has to start etcd, and the cluster has to be healthy
-    /// again. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to restart each member, for the kubelet to start etcd, and for the cluster to become healthy. If
+    /// etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

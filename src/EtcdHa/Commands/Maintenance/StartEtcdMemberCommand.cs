@@ -6,26 +6,30 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Starts members again that Stop-EtcdMember stopped, and waits until they serve: then they have what the others have.</summary>
+/// <summary>Starts stopped members after host maintenance and waits until they are healthy.</summary>
 /// <remarks>
-/// <para>The manifest comes back as it was, byte for byte. Members that serve are left alone, and one that an earlier run started is
-/// only waited for. When the whole cluster was stopped, start its members together.</para>
-/// <para>A member that cannot go on with the data it has is refused, with the cmdlet that mends it: the cluster removed it meanwhile, or
-/// was founded anew, or its data is gone.</para>
+/// <para>The cmdlet restores the manifest that Stop-EtcdMember moved, without changes. Healthy members are not affected. If an earlier run
+/// already started a member, the cmdlet only waits for it. If the whole cluster was stopped, start all members in one command.</para>
+/// <para>A member is refused if its data is missing, if it was removed from the cluster, or if the cluster was bootstrapped again. The
+/// error names the cmdlet that fixes the problem.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member that was started.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
-/// <summary>After the work on a host</summary>
+/// <summary>Start members after maintenance</summary>
 /// <code>$topology | Start-EtcdMember</code>
-/// <para>Starts whatever is stopped.</para>
+/// <para>Starts every stopped member.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Start, "EtcdMember", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class StartEtcdMemberCommand : ProcedureCommand
 {
-    /// <summary>Seconds a member has to serve again; one that was away for long has much to copy. If etcd is in the kubelet's crash
-    /// back-off, the kubelet is restarted to clear it; that stops no container.</summary>
+    /// <summary>
+    /// How long to wait for a member to become healthy. A member that was stopped for a long time needs longer to catch up. If etcd is in
+    /// the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as 90s or 5m,
+    /// or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

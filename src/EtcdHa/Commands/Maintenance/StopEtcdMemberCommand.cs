@@ -6,31 +6,37 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Stops members of a running cluster while their hosts are worked on. They stay members, and stay stopped until
-/// Start-EtcdMember, also when the host reboots.</summary>
+/// <summary>Stops members for host maintenance, such as patching or a reboot.</summary>
 /// <remarks>
-/// <para>The leadership is handed over first; then the manifest goes out of the kubelet's folder, to /etc/kubernetes/etcd.yaml.stopped,
-/// and etcd's end is waited for. One that does not end gets its manifest back, and nothing is killed. It is refused where the members that
-/// stay would not keep the cluster up.</para>
-/// <para>Get-EtcdMember, Get-EtcdQuorum and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count
-/// it as away: while it is, they survive one loss less.</para>
+/// <para>A stopped member stays in the cluster. It stays stopped, even across reboots, until you run Start-EtcdMember. The cmdlet refuses
+/// to stop members if the others would not have a quorum.</para>
+/// <para>The cmdlet transfers the leadership, moves the manifest to /etc/kubernetes/etcd.yaml.stopped, and waits for etcd to exit. If etcd
+/// does not exit, the manifest is restored. No process is killed.</para>
+/// <para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped, and no plan starts it. While it is stopped,
+/// the cluster tolerates one failure fewer.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
-/// <summary>Work on a host</summary>
+/// <summary>Stop a member for maintenance</summary>
 /// <code>$topology | Stop-EtcdMember -Member infra2</code>
-/// <para>Then the host may be changed and rebooted. $topology | Start-EtcdMember brings the member back.</para>
+/// <para>You can then change and reboot the host. Run $topology | Start-EtcdMember to start the member again.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Stop, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class StopEtcdMemberCommand : ProcedureCommand
 {
-    /// <summary>Goes on also where the running cluster stops answering by it, after waiting for what can be waited for.</summary>
+    /// <summary>
+    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
+    /// problems to clear.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow it.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to stop the members. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

@@ -6,43 +6,49 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Adds a member to a running cluster: prepares its host, lets it copy the data as a learner, and gives it a vote.</summary>
+/// <summary>Adds a member to a running cluster, first as a learner and then as a voter.</summary>
 /// <remarks>
-/// <para>A learner takes nothing from the quorum: whatever goes wrong before it votes, the cluster goes on as before, and the same command
-/// goes on where it was; one that never starts is taken out again. It votes once it is at most a hundredth of the entries behind and the
-/// cluster is steady, and then all members must have the same data. Members that run are not restarted.</para>
-/// <para>Add members one at a time, up to 3, 5 or 7: an even number survives no more losses than one less. While a member is down none can
-/// be added; replace it with Repair-EtcdMember, or remove it first. etcd 3.3 and older know no learners and are refused.</para>
-/// <para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API
-/// servers learn of the new member by Update-EtcdExternalConfig.</para>
+/// <para>The cmdlet prepares the host and starts the member as a learner. A learner does not count toward the quorum, so a failure at this
+/// stage does not affect the cluster. Run the same command again to resume. A learner that never starts is removed again.</para>
+/// <para>The learner is promoted when it lags by at most 1% of the log entries and the cluster is stable. The cmdlet then verifies that all
+/// members have the same data. Running members are not restarted.</para>
+/// <para>Add members one at a time until the cluster has 3, 5 or 7. A cluster of 4 tolerates 1 failure, the same as a cluster of 3.</para>
+/// <para>You cannot add a member while another member is down. First replace that member with Repair-EtcdMember, or remove it. etcd 3.3 and
+/// earlier do not support learners and are refused.</para>
+/// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
+/// add the member to the API servers.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
-/// <summary>From three members to five</summary>
+/// <summary>Scale from three members to five</summary>
 /// <code>'infra3=10.0.0.9', 'infra4=10.0.0.10' | ForEach-Object { $topology = ($topology | Add-EtcdMember $_).Topology }</code>
-/// <para>One after the other; each asks first, and ends when the member votes.</para>
+/// <para>Adds the members one at a time. Each command prompts for confirmation and finishes when the member is a voter.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class AddEtcdMemberCommand : MembershipCommand
 {
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true, RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The new member: name=address, or what New-EtcdMember makes.</summary>
+    /// <summary>The member to add, as name=address or an object from New-EtcdMember.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [ValidateNotNull]
     [MadeBy(typeof(NewEtcdMemberCommand))]
     public EtcdMember NewMember { get; set; } = null!;
 
-    /// <summary>Seconds the new member has to get the cluster's data.</summary>
+    /// <summary>
+    /// How long to wait for the new member to catch up with the cluster's data. Specify a duration such as 90s or 5m, or a number of
+    /// seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 

@@ -3,7 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that changes who the members of a running cluster are, one at a time.</summary>
+/// <summary>The base class of cmdlets that change the membership of a running cluster, one member at a time.</summary>
 public abstract class MembershipCommand : ProcedureCommand
 {
     /// <summary>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See
@@ -11,7 +11,10 @@ public abstract class MembershipCommand : ProcedureCommand
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 
-    /// <summary>Seconds the running cluster has to allow each change, and to serve again after it.</summary>
+    /// <summary>
+    /// How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m,
+    /// or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

@@ -6,40 +6,42 @@ using EtcdHa.Core.Features.Membership;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Removes a member from a running cluster for good, and takes it off its host.</summary>
+/// <summary>Removes a member from a running cluster permanently and uninstalls it from its host.</summary>
 /// <remarks>
-/// <para>The others then count one member less; a leader hands its leadership over first. It is refused where too few others would serve,
-/// and under the alarm Corrupt for a member that serves the data which most have.
-/// On the member's host the manifest goes out, etcd's end is waited for, and certificates, the kubelet's files and the data are moved
-/// aside; nothing is deleted. A host that cannot be reached is told of: it must not run again as it is.</para>
+/// <para>The cluster size decreases by one. A leader transfers its leadership first. The removal is refused if too few healthy members
+/// would remain. During a Corrupt alarm, it is also refused for a healthy member whose data matches the majority.</para>
+/// <para>On the host, the cmdlet removes the manifest from the manifest folder and waits for etcd to exit. It then renames the
+/// certificates, the kubelet files and the data. Nothing is deleted. If the host is unreachable, the cmdlet reports that; do not bring that
+/// host back online unchanged.</para>
 /// <para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no
 /// quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted
 /// between the two steps, run it again, or run Start-EtcdMember.</para>
 /// <para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the
 /// key.</para>
-/// <para>Uninstall-EtcdMember takes a member off its host and lets the cluster go on counting it.</para>
-/// <para>A member that the topology does not have is named by its ID, which Get-EtcdMember shows (-MemberId). Its host is not
-/// touched.</para>
-/// <para>The result carries the new topology; the staging folder has it, too, and its file is updated in place. API
-/// servers learn of it by Update-EtcdExternalConfig.</para>
+/// <para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</para>
+/// <para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. Its host is not
+/// changed.</para>
+/// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
+/// remove the member from the API servers.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
-/// <summary>From five members to three</summary>
+/// <summary>Scale from five members to three</summary>
 /// <code>'infra4', 'infra3' | ForEach-Object { $topology = ($topology | Remove-EtcdMember -Member $_).Topology }</code>
-/// <para>One after the other; each asks first.</para>
+/// <para>Removes the members one at a time. Each command prompts for confirmation.</para>
 /// </example>
 /// <example>
-/// <summary>A member that no topology has</summary>
+/// <summary>Remove a member that is not in the topology</summary>
 /// <code>$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269</code>
-/// <para>Somebody added it by etcdctl; Get-EtcdMember showed it as NotInTopology.</para>
+/// <para>Use this for a member that was added with etcdctl. Get-EtcdMember shows it as NotInTopology.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RemoveEtcdMemberCommand : ProcedureCommand
 {
-    /// <summary>ID, in hex, of a member that the topology does not have.</summary>
+    /// <summary>The hexadecimal ID of a member that is not in the topology.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string? MemberId { get; set; }
 
@@ -48,7 +50,10 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter FinishUpgrade { get; set; }
 
-    /// <summary>How long to wait for the cluster to allow the removal, and to become healthy after it.</summary>
+    /// <summary>
+    /// How long to wait until the removal is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m,
+    /// or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 

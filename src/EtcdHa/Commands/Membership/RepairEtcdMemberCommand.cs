@@ -5,52 +5,57 @@ using EtcdHa.Core.Features.Membership;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Brings a member back that has lost its data, or cannot start with it: it leaves the cluster and joins again, with data copied
-/// from the others.</summary>
+/// <summary>Replaces a dead host, or repairs a member whose data is lost or corrupt.</summary>
 /// <remarks>
-/// <para>For a host that was set up anew on the same address, a data directory that was wiped or is damaged ("has already been
-/// bootstrapped", "tocommit … is out of range" in etcd's log), and a member that joined half. Its old data is moved aside. Until it votes
-/// again the cluster survives one loss less. A member that is only down, with its data there, needs no repair: start it.</para>
-/// <para>A member that serves is repaired only where its data is not that of most others (Compare-EtcdData); the alarm Corrupt is cleared
-/// then.</para>
-/// <para>The host is checked first as by Test-EtcdHost, and the others' data is saved as a snapshot in the staging folder, and verified; it
-/// holds every secret of the cluster. Without one nothing is touched, unless -SkipSnapshot is given. To go on with an interrupted repair,
-/// run the same command again, also from another workstation with the staging folder.</para>
-/// <para>With -Address it comes back on another host, with certificates for that address, which takes the CA's key. It is taken off its old
-/// host as by Remove-EtcdMember, if that can be reached. It keeps its name, its arguments, and a DNS name, which must lead to the new host.
-/// The result carries the new topology; API servers learn of it by Update-EtcdExternalConfig.</para>
+/// <para>The cmdlet removes the member from the cluster and adds it again, so that it copies the data from the other members. Its old data
+/// directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</para>
+/// <para>Use it for a reinstalled host, a member that did not finish joining, or a wiped or damaged data directory ("has already been
+/// bootstrapped" or "tocommit … is out of range" in the etcd log). A member that is down but still has its data needs only to be
+/// started.</para>
+/// <para>A healthy member is repaired only if its data differs from the majority (see Compare-EtcdData). The Corrupt alarm is then
+/// cleared.</para>
+/// <para>The cmdlet first runs the checks of Test-EtcdHost and saves a verified snapshot in the staging folder. The snapshot contains every
+/// secret of the cluster. If the snapshot fails, nothing is changed; -SkipSnapshot skips it. To resume an interrupted repair, run the same
+/// command on any workstation that has the staging folder.</para>
+/// <para>With -Address, the member moves to a replacement host. It needs new certificates, which requires the CA key. If the old host is
+/// reachable, the member is uninstalled from it, as with Remove-EtcdMember. The member keeps its name, its arguments and any DNS name,
+/// which must resolve to the new host.</para>
+/// <para>The result contains the new topology. Run Update-EtcdExternalConfig to update the API servers.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_ReplaceHost.</para>
 /// </remarks>
 /// <example>
-/// <summary>A host was lost and set up anew</summary>
+/// <summary>Repair a member after its host was reinstalled</summary>
 /// <code>$topology | Repair-EtcdMember -Member infra2</code>
-/// <para>Asks first, and ends when the member votes again.</para>
+/// <para>Prompts for confirmation and finishes when the member is a voter again.</para>
 /// </example>
 /// <example>
-/// <summary>Another host takes a lost one's place</summary>
+/// <summary>Replace a dead host with a new one</summary>
 /// <code>$topology = ($topology | Repair-EtcdMember -Member infra2 -Address 10.0.0.9).Topology</code>
-/// <para>The topology that comes back has the new address.</para>
+/// <para>The returned topology has the new address.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Repair, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RepairEtcdMemberCommand : MembershipCommand
 {
-    /// <summary>IPv4 or IPv6 address of another host, on which the member comes back.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the member's")]
+    /// <summary>The IPv4 or IPv6 address of the replacement host.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the member's current address")]
     public string? Address { get; set; }
 
-    /// <summary>How its host is reached over SSH from now on: [user@]host[:port], or what New-EtcdSshTarget makes.</summary>
-    [Parameter, ValidateNotNull, PSDefaultValue(Help = "as before, at the new address if there is one")]
+    /// <summary>The new SSH target of the member's host, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
+    [Parameter, ValidateNotNull, PSDefaultValue(Help = "the current SSH settings, with the new address if one is given")]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget? SshTarget { get; set; }
 
-    /// <summary>Seconds the member has to get the cluster's data.</summary>
+    /// <summary>
+    /// How long to wait for the member to catch up with the cluster's data. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
-    /// <summary>Saves no snapshot of the others' data first.</summary>
+    /// <summary>Skips the safety snapshot before the repair.</summary>
     [Parameter]
     public SwitchParameter SkipSnapshot { get; set; }
 

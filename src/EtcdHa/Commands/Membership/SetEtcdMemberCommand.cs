@@ -5,7 +5,7 @@ using EtcdHa.Core.Features.Membership;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Changes the address or the name of a member: move or rename it, with its data and one restart.</summary>
+/// <summary>Changes the IP address of a member or renames it, and keeps its data.</summary>
 /// <remarks>
 /// <para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps
 /// its ID and its data, gets new certificates, and restarts once. The other members do not restart.</para>
@@ -37,7 +37,10 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
     [Parameter(Mandatory = true, ParameterSetName = nameof(NewName)), ValidateNotNullOrEmpty]
     public string? NewName { get; set; }
 
-    /// <summary>Goes on also where the running cluster stops answering meanwhile, after waiting for what can be waited for.</summary>
+    /// <summary>
+    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
+    /// problems to clear.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 

@@ -8,38 +8,41 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Looks at every host before anything is touched: is it fit for the cluster, and do the hosts reach each other.</summary>
+/// <summary>Runs preflight checks on every host and tests the network connections between the hosts.</summary>
 /// <remarks>
-/// <para>One row a check, of every host, what matters most first; a host that cannot be reached has a row that says why, and the others
-/// have all of theirs. Severity Error: the cluster cannot be built or would lose data. Warning: it can, and somebody should look. Each row
-/// says what to do. about_EtcdHa_Errors explains the ErrorId of a row.</para>
-/// <para>Checked are: SSH and sudo; shell and systemd; the member's address; the clock against the median of the hosts, corrected by the
-/// time the answer took; swap; the host's name, of which etcd's pod has its own; cgroups; inotify's limits; the kubelet and its version;
-/// kubeadm, where it is wanted; the container runtime and its cgroup driver; the etcd image, and the sandbox image every pod begins with;
-/// who holds the client, peer and metrics port; free bytes and inodes; how long small writes take to the disk; whether root can write where
-/// files go; SELinux and AppArmor; whose data the data directory holds, by member and cluster ID; certificates, manifest and other files in
-/// the manifest folder that are there already.</para>
-/// <para>Between the hosts real connections are tried, each to the client and peer port of each other, both ways. Where nothing listens yet
-/// and no manifest is, systemd-socket-activate does for that time; it ends with the check, and after 45 seconds in any case. Directories
-/// named .etcdha.* are made and removed to see whether root can write and how fast; never in the manifest folder. Nothing is pulled,
-/// installed or configured.</para>
-/// <para>-ThrottleLimit counts hosts; the hosts of one cluster are always looked at together.</para>
+/// <para>The cmdlet returns one row for each check and host, the most severe first. An unreachable host gets one row with the reason, and
+/// the other hosts are still checked.</para>
+/// <para>The severity Error means that the cluster cannot be built or would lose data. Warning means that the cluster can be built, but you
+/// should review the finding. Each row includes a remedy. about_EtcdHa_Errors explains the ErrorId of a row.</para>
+/// <para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, the host name (which is part of the pod name),
+/// cgroups, inotify limits, SELinux and AppArmor. The clock is compared with the median of all hosts, corrected for the response
+/// time.</para>
+/// <para>The software checks cover the kubelet and its version, kubeadm (if needed), the container runtime and its cgroup driver, the etcd
+/// image and the sandbox image.</para>
+/// <para>The resource checks cover the client, peer and metrics ports, free disk space and inodes, disk write latency, and write access for
+/// root. The cmdlet also reports existing data (by member ID and cluster ID), certificates, and files in the manifest folder.</para>
+/// <para>Each host connects to the client port and peer port of every other host. If a host has no manifest and nothing listens on a port,
+/// systemd-socket-activate listens during the check, for at most 45 seconds.</para>
+/// <para>The write tests create and remove directories named .etcdha.*, but never in the manifest folder. Nothing is pulled, installed or
+/// configured.</para>
+/// <para>The hosts of one cluster are always checked together, even if they exceed -ThrottleLimit.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>See what keeps the cluster from being built</summary>
+/// <summary>Find problems before an installation</summary>
 /// <code>$topology | Test-EtcdHost | Where-Object { $_.Severity -ge 'Warning' }</code>
-/// <para>What somebody should look at.</para>
+/// <para>Returns only warnings and errors.</para>
 /// </example>
 /// <example>
-/// <summary>Go on only with hosts that are fit</summary>
+/// <summary>Continue only if all hosts pass</summary>
 /// <code>if (-not ($topology | Test-EtcdHost -Quiet)) { exit 1 }</code>
-/// <para>One Boolean for all hosts: true when no check found an error. Warnings do not make it false.</para>
+/// <para>Returns $true if no check found an error. Warnings do not affect the result.</para>
 /// </example>
 /// <example>
-/// <summary>Measure the disks</summary>
+/// <summary>Measure the disk latency</summary>
 /// <code>$topology | Test-EtcdHost | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
 /// $($_.Value.TotalMilliseconds) ms" }</code>
-/// <para>The 99th percentile of small synced writes in each data directory's file system.</para>
+/// <para>Shows the 99th percentile of small synchronous writes in the file system of each data directory.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdHost", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdHostCheck), ParameterSetName = [Rows])]
@@ -49,24 +52,26 @@ public sealed class TestEtcdHostCommand : SshCommand
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
 
-    /// <summary>What will write the manifest: kubeadm must be on the hosts only for Kubeadm.</summary>
+    /// <summary>The tool that will generate the manifest. The hosts need kubeadm only if the value is Kubeadm.</summary>
     [Parameter]
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
-    /// <summary>What will be done about data that an earlier member left where none is installed: what is to be moved aside or adopted is
-    /// no error.</summary>
+    /// <summary>
+    /// Specifies how the installation will handle data that an earlier member left on a host. Data that will be moved aside or adopted is
+    /// not an error.
+    /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 
-    /// <summary>Times no writes, which takes up to 2 seconds and stirs a disk that others use.</summary>
+    /// <summary>Skips the disk latency test, which takes up to 2 seconds and puts load on the disk.</summary>
     [Parameter]
     public SwitchParameter SkipDiskLatency { get; set; }
 
-    /// <summary>How many hosts are looked at at the same time; the hosts of one cluster are always looked at together.</summary>
+    /// <summary>The maximum number of hosts to check in parallel. The hosts of one cluster are always checked together.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
-    /// <summary>Gives one Boolean instead of rows: true when no check of any host found an error.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if no check found an error.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
@@ -87,7 +92,7 @@ public sealed class TestEtcdHostCommand : SshCommand
         int fit = 0;
         await HostFanOut.RunAsync(
             pipeline,
-            "Looking at hosts",
+            "Inspecting hosts",
             clusters,
             cluster => string.Join(',', cluster.Select(w => w.Member.Name)),
             Math.Max(1, ThrottleLimit / clusters.Max(c => c.Length)),

@@ -4,18 +4,22 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows what could bring a cluster back that has lost members or its quorum, and what each way loses, the best first.</summary>
+/// <summary>
+/// Lists the disaster recovery options for a cluster that has lost members or its quorum, and the data that each option loses.
+/// </summary>
 /// <remarks>
-/// <para>A host that only needs its power or its kubelet back loses nothing, and comes before all else; then what the members still have on
-/// their hosts, and the snapshots of -BackupPath. Command has what to run;
-/// members that Stop-EtcdMember stopped need Start-EtcdMember instead. Nothing is changed.</para>
-/// <para>Revision, Raft index and term are read from each database, whether or not its etcd runs, and the newest comes first. A snapshot of
-/// members at other addresses comes last, as no way.</para>
+/// <para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The data on the
+/// members' hosts and the snapshots in -BackupPath follow.</para>
+/// <para>The Command property has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember instead. The cmdlet
+/// changes nothing.</para>
+/// <para>The revision, Raft index and term are read from each database, even if etcd is not running. The newest data comes first. A
+/// snapshot whose members had other addresses is listed last and is not offered as an option.</para>
+/// <para>See about_EtcdHa_DisasterRecovery.</para>
 /// </remarks>
 /// <example>
-/// <summary>The quorum is lost</summary>
+/// <summary>List the options after the quorum is lost</summary>
 /// <code>$topology | Get-EtcdRecoveryOption -BackupPath ./backups</code>
-/// <para>One row a way.</para>
+/// <para>Returns one row for each option.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdRecoveryOption")]
 [OutputType(typeof(EtcdRecoveryOption))]
@@ -23,14 +27,14 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 {
     private string[] _files = [];
 
-    /// <summary>Snapshots, or folders with some; wildcards are allowed. Files that are none are passed over.</summary>
+    /// <summary>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Other files are ignored.</summary>
     [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Looking for what is left";
+    private protected override string Activity => "Finding recovery options";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Collect() => _files =
@@ -50,7 +54,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
         if (found.Count == 0)
         {
-            cluster.Pipeline.WriteVerbose($"{cluster.Topology}: all members serve.");
+            cluster.Pipeline.WriteVerbose($"{cluster.Topology}: all members are healthy.");
         }
     }
 
@@ -67,7 +71,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
             }
             else if (path.EndsWith(".cms", StringComparison.OrdinalIgnoreCase))
             {
-                cluster.Pipeline.WriteWarning($"{path} is encrypted, so what it has is not shown: Unprotect-EtcdSnapshot first.");
+                cluster.Pipeline.WriteWarning($"{path} is encrypted and was skipped. Decrypt it with Unprotect-EtcdSnapshot first.");
             }
             else if (found.Findings.All(f => f.Fault is not (EtcdSnapshotFault.NotDatabase or EtcdSnapshotFault.NotEtcd)))
             {

@@ -7,34 +7,43 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Rebuilds a cluster that has lost its quorum, from a snapshot or from the data one member still has.</summary>
+/// <summary>Restores a cluster from a backup snapshot or from a surviving member, for disaster recovery after the quorum is lost.</summary>
 /// <remarks>
-/// <para>The last way, as it loses what was written after the snapshot. It is refused while the cluster serves, while enough members have
-/// their data to serve again once started, and while a host that is not named with -LostMember cannot be reached: what is still alive must
-/// never meet what is restored. Get-EtcdRecoveryOption shows the ways, best first.</para>
-/// <para>The snapshot is proven before anything is touched. Every host gets its new data beside the old, made by etcd's own restore of the
-/// member's image; only when all have it, what is left of the old cluster is ended, the old data moved aside on every host, and all
-/// members are started together with a token of their own. At the end the cluster lists just them, all have the same data, no alarm is on,
-/// and each takes a write. The data of -FromMember is checked on this machine once its etcd has ended, and takes room in the staging folder
-/// meanwhile.</para>
-/// <para>Revisions go on at a number of 14 digits that follows this machine's clock, so that clients which watched before see them only
-/// grow, also when a snapshot is restored a second time.</para>
+/// <para>A restore is the last resort, because it loses everything that was written after the snapshot. Run Get-EtcdRecoveryOption first to
+/// compare the options.</para>
+/// <para>The restore is refused if the cluster still has a quorum, or if enough members have their data to regain it. It is also refused if
+/// a host is unreachable and not named with -LostMember, because an old member must never contact the restored cluster.</para>
+/// <para>The cmdlet verifies the snapshot before it changes anything. It then restores the data next to the old data on every host, with
+/// the restore tool in the member's etcd image. When all hosts are ready, it stops the old members, renames their data directories, and
+/// starts all members together with a new cluster token.</para>
+/// <para>Finally, it verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts
+/// a write.</para>
+/// <para>With -FromMember, the member is stopped and its data is verified on the workstation. This temporarily needs space in the staging
+/// folder.</para>
+/// <para>The revision is raised to a 14-digit number that is based on the workstation's clock. Clients that watch keys therefore never see
+/// the revision decrease, even if you restore the same snapshot twice.</para>
 /// <para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane
 /// hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers
 /// that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</para>
-/// <para>To go on with an interrupted run, run the same command again, also from another workstation with the staging folder.</para>
+/// <para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdClusterRestore.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_DisasterRecovery.</para>
 /// </remarks>
 /// <example>
-/// <summary>All hosts were lost and set up anew</summary>
+/// <summary>Restore from a snapshot after all hosts were reinstalled</summary>
 /// <code>$topology | Restore-EtcdCluster -SnapshotPath ./prod-2026-12-23.db -ClusterName prod</code>
-/// <para>Asks once more, and ends when all members serve what the snapshot has.</para>
+/// <para>Prompts for confirmation and finishes when all members are healthy with the data of the snapshot.</para>
 /// </example>
 /// <example>
-/// <summary>One of three members still has its data</summary>
+/// <summary>Restore the newest backup in a folder</summary>
+/// <code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster -ClusterName prod</code>
+/// <para>Uses the topology that was saved with the backup. Add -Topology to use the current topology file instead.</para>
+/// </example>
+/// <example>
+/// <summary>Restore from the only member that still has its data</summary>
 /// <code>$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod -LostMember infra2</code>
-/// <para>The host of infra2 is gone; Repair-EtcdMember brings its member back once there is another one.</para>
+/// <para>The host of infra2 is lost. When you have a replacement host, add the member again with Repair-EtcdMember.</para>
 /// </example>
 [Cmdlet(
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
@@ -48,7 +57,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     private string? _snapshotPath;
 
-    /// <summary>The snapshot, a file on this machine.</summary>
+    /// <summary>The path of the snapshot file on the workstation.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
     public string SnapshotPath { get; set; } = "";
 
@@ -57,18 +66,20 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfBackup), ValidateNotNull]
     public EtcdBackup? Backup { get; set; }
 
-    /// <summary>The member whose data is taken for all.</summary>
+    /// <summary>The surviving member whose data is restored on all members.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfMember), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string FromMember { get; set; } = "";
 
-    /// <summary>The cluster's name, so that no other one is replaced: the topology's, or else its members' names, joined by
-    /// commas.</summary>
+    /// <summary>
+    /// The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names,
+    /// separated by commas.
+    /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(ClusterNameCompleter))]
     public string[] ClusterName { get; set; } = [];
 
-    /// <summary>Members whose hosts are gone for good. Less than half may be.</summary>
+    /// <summary>The members whose hosts are permanently lost. They must be fewer than half of the members.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string[] LostMember { get; set; } = [];
@@ -83,11 +94,16 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter AllowForeignSnapshot { get; set; }
 
-    /// <summary>Goes on also where the image's etcd is too old to raise the revision, for a cluster that no Kubernetes uses.</summary>
+    /// <summary>
+    /// Continues even if the etcd image is too old to raise the revision. Use this only for a cluster that Kubernetes does not use.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowOldRevision { get; set; }
 
-    /// <summary>Seconds the restored cluster has to become healthy, and each API server has to restart.</summary>
+    /// <summary>
+    /// How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or
+    /// 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
@@ -96,7 +112,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
 
-    // The new cluster has a token of its own, whatever topology and staging folder say by now.
+    // The restored cluster gets a new token, so the token in the topology and the staging folder does not matter.
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()

@@ -6,40 +6,41 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes a topology to a YAML file that an operator can read, change and keep in git.</summary>
+/// <summary>Saves a topology to a YAML file that you can edit and store in git.</summary>
 /// <remarks>
-/// <para>UTF-8 without byte order mark, LF, fixed order of keys, only what differs from the defaults: the same topology gives the same
-/// bytes. The file holds no secret. etcd-topology.schema.json is written beside it for editors, unless -NoSchema is given.</para>
+/// <para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from
+/// the defaults, and no secrets. The same topology always produces the same file.</para>
+/// <para>Unless you use -NoSchema, the cmdlet also writes etcd-topology.schema.json next to the file, for use by editors.</para>
 /// <para>An existing file that describes the same topology is not changed. With -Force, a file that describes another topology is edited
 /// in place and keeps its comments and line endings.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write a topology file</summary>
 /// <code>$topology | Export-EtcdTopology ./etcd.yaml</code>
-/// <para>Writes the file; -Force replaces one that is there and differs.</para>
+/// <para>Writes the file. Add -Force to update an existing file that describes another topology.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdTopology", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
 public sealed class ExportEtcdTopologyCommand : PSCmdlet
 {
-    /// <summary>The topology.</summary>
+    /// <summary>The topology to save.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
     [TopologyTransformation]
     public EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The file, taken literally.</summary>
+    /// <summary>The path of the file. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>Writes no schema beside the file.</summary>
+    /// <summary>Skips writing the JSON schema next to the file.</summary>
     [Parameter]
     public SwitchParameter NoSchema { get; set; }
 
-    /// <summary>Replaces a file that is there and differs.</summary>
+    /// <summary>Updates an existing file that describes another topology.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>Writes the file object to the pipeline.</summary>
+    /// <summary>Returns the file that was written.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 

@@ -6,29 +6,29 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows what is known of a cluster's members before it exists: their IDs and the cluster's, their URLs, their image.</summary>
+/// <summary>Computes the member IDs, cluster ID, URLs and image from a topology, even before the cluster exists.</summary>
 /// <remarks>
-/// <para>etcd hashes a member's peer URLs and the initial-cluster-token into its ID, and the members' IDs into the cluster's, so that both
-/// can be compared with what etcdctl, a log or Test-EtcdClusterHealth says. A cluster keeps the ID of its founding; a member that is added
-/// later has an ID nobody can compute.</para>
-/// <para>The topology is a topology from the pipeline, a file, or, by default, the one the staging folder belongs to. A topology whose
-/// token is still to be made has no IDs yet; the staging folder's token is taken where there is one. Each row binds to every other
-/// cmdlet.</para>
+/// <para>etcd derives a member ID from the peer URLs and the initial-cluster-token, and the cluster ID from the member IDs. You can compare
+/// the computed IDs with those in etcdctl output, logs, or Test-EtcdClusterHealth.</para>
+/// <para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added later cannot be computed.</para>
+/// <para>The topology comes from the pipeline, from a file, or by default from the staging folder. If the topology has no token yet, the
+/// token in the staging folder is used; without a token, there are no IDs. You can pipe the result to any cmdlet that takes a
+/// topology.</para>
 /// </remarks>
 /// <example>
-/// <summary>IDs of a staging folder's cluster</summary>
+/// <summary>Get the IDs of the cluster in the default staging folder</summary>
 /// <code>Get-EtcdMemberIdentity</code>
-/// <para>One row a member of the cluster that ./etcd-staging belongs to.</para>
+/// <para>Returns one row for each member of the cluster in ./etcd-staging.</para>
 /// </example>
 /// <example>
-/// <summary>Go on with a cluster when only its staging folder is left</summary>
+/// <summary>Check a cluster when you have only its staging folder</summary>
 /// <code>Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Test-EtcdClusterHealth</code>
-/// <para>The health of every member.</para>
+/// <para>Returns the health of every member.</para>
 /// </example>
 /// <example>
-/// <summary>IDs of a topology file</summary>
+/// <summary>Get the IDs from a topology file</summary>
 /// <code>Get-EtcdMemberIdentity -Path ./etcd.yaml | Select-Object Member, MemberId, ClusterId</code>
-/// <para>Reads and checks the file.</para>
+/// <para>Validates the file and computes the IDs.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdMemberIdentity", DefaultParameterSetName = OfStaging)]
 [OutputType(typeof(EtcdMemberIdentity))]
@@ -40,19 +40,21 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
 
     private readonly HashSet<(EtcdTopology, string)> _shown = [];
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = OfTopology)]
     [ValidateNotNull]
     [TopologyTransformation]
     public EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Topology files; wildcards are allowed.</summary>
+    /// <summary>The paths of topology files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfPath), SupportsWildcards, ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>The staging folder: its topology is shown, or its token taken for the one given. Default: etcd-staging beside the
-    /// topology's file, else in the current location.</summary>
+    /// <summary>
+    /// The staging folder that provides the topology, or only the token if you pass a topology. The default is etcd-staging next to the
+    /// topology file, or in the current location if there is no file.
+    /// </summary>
     [Parameter(ParameterSetName = OfStaging)]
     [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = OfTopology)]
     [Parameter(ParameterSetName = OfPath)]
@@ -92,7 +94,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
 
     private void Show(EtcdTopology given, string staging)
     {
-        // Results of an earlier step come one a member.
+        // An earlier step sends one result per member. Show each cluster only once.
         if (!_shown.Add((given, staging)))
         {
             return;
@@ -102,7 +104,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
         if (!EtcdIds.AreKnown(topology))
         {
             WriteWarning(
-                $"The topology of {topology} has no initial-cluster-token yet, so there are no IDs: New-EtcdKubeadmConfig makes one.");
+                $"The topology of {topology} has no initial-cluster-token yet, so there are no IDs. New-EtcdKubeadmConfig creates one.");
         }
 
         WriteObject(MemberIdentities.Of(topology, staging), enumerateCollection: true);

@@ -5,22 +5,22 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Reads a topology file.</summary>
+/// <summary>Reads and validates a topology file.</summary>
 /// <remarks>
-/// <para>The file is YAML; etcd-topology.schema.json beside it lets editors check and complete it. A field that is unknown, misspelt, given
-/// twice or of the wrong type is an error with line and column. The topology is checked as by New-EtcdTopology. Relative paths in it are
-/// relative to the file.</para>
+/// <para>The file is YAML. Editors can use etcd-topology.schema.json for validation and completion. An unknown, misspelled, duplicate or
+/// wrongly typed field causes an error with its line and column.</para>
+/// <para>The cmdlet runs the same checks as New-EtcdTopology. Relative paths in the file are resolved from the folder of the file.</para>
 /// </remarks>
 /// <example>
-/// <summary>Read one file</summary>
+/// <summary>Read a topology file</summary>
 /// <code>$topology = Import-EtcdTopology ./etcd.yaml</code>
-/// <para>Reads one file.</para>
+/// <para>Stores the topology in a variable for use with other cmdlets.</para>
 /// </example>
 /// <example>
-/// <summary>Look at many clusters of one CA</summary>
+/// <summary>Check several clusters that share a CA</summary>
 /// <code>Import-EtcdTopology ./clusters/*.yaml | Test-EtcdClusterHealth -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath
 /// ./client.key</code>
-/// <para>The health of every cluster of a folder, all of one CA. Clusters with their own CAs are asked one by one, each with its
+/// <para>Returns the health of every cluster in the folder. If each cluster has its own CA, check each one separately with its
 /// -StagingPath.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdTopology", DefaultParameterSetName = ByPath)]
@@ -30,13 +30,13 @@ public sealed class ImportEtcdTopologyCommand : PSCmdlet
     private const string ByPath = "Path";
     private const string ByLiteralPath = "LiteralPath";
 
-    /// <summary>Topology files; wildcards are allowed.</summary>
+    /// <summary>The paths of topology files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByPath)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Topology files, taken literally.</summary>
+    /// <summary>The paths of topology files. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]

@@ -8,27 +8,29 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Makes a topology, the whole cluster as wanted, of its members.</summary>
+/// <summary>Creates a topology, which describes the members and settings of a cluster.</summary>
 /// <remarks>
-/// <para>Everything is checked here, before anything is touched: names, addresses, ports, versions, SANs, validity.</para>
-/// <para>The initial-cluster-token is unique per build unless one is given: two builds on the same addresses with the same token have the
-/// same member and cluster IDs, and a data directory left from the first would join the second. The staging folder keeps the token, so that
-/// the same script run again writes the same bytes. -NoInitialClusterToken leaves it out, as kubeadm's page does.</para>
+/// <para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</para>
+/// <para>By default, each build gets a unique initial-cluster-token. Two builds with the same addresses and token would have the same IDs,
+/// so leftover data from the first could join the second.</para>
+/// <para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the
+/// token, as the kubeadm guide does.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>Three hosts</summary>
+/// <summary>Define a cluster of three hosts</summary>
 /// <code>$topology = New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubernetesVersion v1.36.3 -SshUser ubuntu</code>
-/// <para>The documented page's three hosts.</para>
+/// <para>Uses the three hosts from the kubeadm guide.</para>
 /// </example>
 /// <example>
-/// <summary>Members and SSH settings with more to say</summary>
+/// <summary>Read the members from a CSV file and use a jump host</summary>
 /// <code>Import-Csv ./hosts.csv | New-EtcdTopology -Ssh @{ UserName = 'ubuntu'; IdentityFile = '~/.ssh/etcd'; JumpHost = 'bastion' }</code>
-/// <para>Members from a table with the columns Name and Address; all hosts are reached through bastion.</para>
+/// <para>The file has the columns Name and Address. All hosts are reached through bastion.</para>
 /// </example>
 /// <example>
 /// <summary>Keep the topology in a file</summary>
 /// <code>$members | New-EtcdTopology -KeyAlgorithm ECDSA-P256 | Export-EtcdTopology ./etcd.yaml</code>
-/// <para>Keeps the topology in a file that an operator can read, change and keep in git.</para>
+/// <para>Saves the topology to a file that you can edit and store in git.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdTopology", DefaultParameterSetName = WithToken)]
 [OutputType(typeof(EtcdTopology))]
@@ -39,57 +41,63 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
     private readonly List<EtcdMember> _members = [];
 
-    /// <summary>The members: name=address, a hashtable or row of New-EtcdMember's parameters, or what it makes, in the order of
-    /// initial-cluster. The first member gets the CA key, unless -CaKeyHost or -ExcludeCaKey is given.</summary>
+    /// <summary>
+    /// The members, in the order of initial-cluster. Specify each as name=address, an object from New-EtcdMember, or a hashtable or CSV row
+    /// with its parameters. The first member gets the CA key, unless you use -CaKeyHost or -ExcludeCaKey.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true), ValidateNotNull]
     [MemberRows]
     public EtcdMember[] Member { get; set; } = [];
 
-    /// <summary>What people call the cluster, in tables and reports. Default: its members' names.</summary>
+    /// <summary>The name of the cluster in tables and reports. The default is the list of member names.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string? Name { get; set; }
 
-    /// <summary>Kubernetes version, vX.Y.Z: it chooses etcd's image, flags and manifest. Default: the newest that was compared with a real
-    /// kubeadm.</summary>
+    /// <summary>
+    /// The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest version that was
+    /// verified against kubeadm.
+    /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest compared with kubeadm")]
+    [PSDefaultValue(Help = "the newest version verified against kubeadm")]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>kubeadm API version of the configuration files. Default: the newest that kubeadm of the Kubernetes version reads.</summary>
+    /// <summary>
+    /// The kubeadm API version of the configuration files. The default is the newest that the Kubernetes version supports.
+    /// </summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubeadmApiVersionCompleter))]
-    [PSDefaultValue(Help = "the newest that kubeadm of the version reads")]
+    [PSDefaultValue(Help = "the newest that the Kubernetes version supports")]
     public string? KubeadmApiVersion { get; set; }
 
-    /// <summary>Image repository; the image is repository/etcd:tag. Default: kubeadm's, registry.k8s.io.</summary>
+    /// <summary>The image repository. The image is REPOSITORY/etcd:TAG. The default is kubeadm's repository, registry.k8s.io.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io")]
     public string? ImageRepository { get; set; }
 
-    /// <summary>etcd image tag, taken literally. Default: the tag kubeadm has for the Kubernetes version.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "kubeadm's for the version")]
+    /// <summary>The exact etcd image tag. The default is the tag that kubeadm uses for the Kubernetes version.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "kubeadm's tag for the Kubernetes version")]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? ImageTag { get; set; }
 
-    /// <summary>etcd's data directory on the hosts.</summary>
+    /// <summary>The etcd data directory on the hosts.</summary>
     [Parameter, Alias("DataDir"), ValidateNotNullOrEmpty]
     public string DataDirectory { get; set; } = EtcdTopology.DefaultDataDirectory;
 
-    /// <summary>Certificates directory on the hosts.</summary>
+    /// <summary>The certificates directory on the hosts.</summary>
     [Parameter, Alias("CertificatesDir", "CertDir"), ValidateNotNullOrEmpty]
     public string CertificatesDirectory { get; set; } = EtcdTopology.DefaultCertificatesDirectory;
 
-    /// <summary>Client port of members that name none.</summary>
+    /// <summary>The client port for members that do not specify one.</summary>
     [Parameter]
     public int ClientPort { get; set; } = 2379;
 
-    /// <summary>Peer port of members that name none.</summary>
+    /// <summary>The peer port for members that do not specify one.</summary>
     [Parameter]
     public int PeerPort { get; set; } = 2380;
 
-    /// <summary>Metrics and probe port, on loopback, of members that name none.</summary>
+    /// <summary>The loopback port for metrics and probes, for members that do not specify one.</summary>
     [Parameter]
     public int MetricsPort { get; set; } = 2381;
 
@@ -98,11 +106,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, Alias("EncryptionAlgorithm"), KeyAlgorithmTransformation]
     public EtcdKeyAlgorithm KeyAlgorithm { get; set; } = EtcdKeyAlgorithm.Rsa2048;
 
-    /// <summary>Validity of the leaf certificates: a TimeSpan or a duration such as 8760h (the default).</summary>
+    /// <summary>The validity period of all certificates except the CA, as a TimeSpan or a duration such as 8760h (the default).</summary>
     [Parameter, Alias("CertificateValidityPeriod"), DurationTransformation]
     public TimeSpan CertificateValidity { get; set; } = TimeSpan.FromHours(8760);
 
-    /// <summary>Validity of the certificate authority: a TimeSpan or a duration such as 87600h (the default).</summary>
+    /// <summary>The validity period of the CA, as a TimeSpan or a duration such as 87600h (the default).</summary>
     [Parameter, Alias("CaCertificateValidityPeriod"), DurationTransformation]
     public TimeSpan CaCertificateValidity { get; set; } = TimeSpan.FromHours(87600);
 
@@ -133,11 +141,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdKubeletGeneration Generation { get; set; }
 
     /// <summary>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</summary>
-    [Parameter, ValidateSet("systemd", "cgroupfs"), PSDefaultValue(Help = "found on the host")]
+    [Parameter, ValidateSet("systemd", "cgroupfs"), PSDefaultValue(Help = "detected on the host")]
     public string? CgroupDriver { get; set; }
 
     /// <summary>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "found on the host")]
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "detected on the host")]
     [ArgumentCompleter(typeof(RuntimeEndpointCompleter))]
     public string? ContainerRuntimeEndpoint { get; set; }
 
@@ -146,41 +154,46 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty, KubeletSetting]
     public IDictionary? KubeletSetting { get; set; }
 
-    /// <summary>Time etcd may take to become healthy after its start before the kubelet starts it anew: a TimeSpan or a duration such as 4m
-    /// (the default). kubeadm's timeouts.controlPlaneComponentHealthCheck, before v1beta4 apiServer.timeoutForControlPlane.</summary>
+    /// <summary>
+    /// How long etcd has to become healthy after it starts, before the kubelet restarts it. Specify a TimeSpan or a duration such as 4m
+    /// (the default). This is kubeadm's timeouts.controlPlaneComponentHealthCheck, or apiServer.timeoutForControlPlane before v1beta4.
+    /// </summary>
     [Parameter, DurationTransformation]
     public TimeSpan HealthCheckTimeout { get; set; } = TimeSpan.FromMinutes(4);
 
-    /// <summary>Extra etcd arguments: a hashtable such as @{ 'quota-backend-bytes' = 8GB }, or texts name=value.</summary>
+    /// <summary>Extra etcd arguments, as name=value strings or a hashtable such as @{ 'quota-backend-bytes' = 8GB }.</summary>
     [Parameter]
     [ArgumentCompleter(typeof(EtcdFlagCompleter)), EtcdArgumentTransformation]
     public EtcdNameValue[] ExtraArg { get; set; } = [];
 
-    /// <summary>Extra environment variables of the etcd container: NAME=value, @{ NAME = value }, or for a field of the pod @{ Name =
-    /// 'POD_IP'; FieldPath = 'status.podIP' }. They need kubeadm's v1beta4.</summary>
+    /// <summary>
+    /// Extra environment variables for the etcd container. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath =
+    /// 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.
+    /// </summary>
     [Parameter, EtcdVariableTransformation]
     public EtcdEnvironmentVariable[] ExtraEnv { get; set; } = [];
 
-    /// <summary>More subject alternative names of every server certificate.</summary>
+    /// <summary>Additional subject alternative names (SANs) for every server certificate.</summary>
     [Parameter]
     public string[] ServerCertSan { get; set; } = [];
 
-    /// <summary>More subject alternative names of every peer certificate.</summary>
+    /// <summary>Additional subject alternative names (SANs) for every peer certificate.</summary>
     [Parameter]
     public string[] PeerCertSan { get; set; } = [];
 
-    /// <summary>The initial-cluster-token. Default: made up, unique per build.</summary>
-    [Parameter(ParameterSetName = WithToken), ValidateNotNullOrEmpty, PSDefaultValue(Help = "made up, unique per build")]
+    /// <summary>The initial-cluster-token. By default, a unique token is generated for each build.</summary>
+    [Parameter(ParameterSetName = WithToken), ValidateNotNullOrEmpty, PSDefaultValue(Help = "generated for each build")]
     public string? InitialClusterToken { get; set; }
 
-    /// <summary>Leaves initial-cluster-token out, for the documented page's exact text; etcd then takes the constant
-    /// etcd-cluster.</summary>
+    /// <summary>Omits initial-cluster-token, to match the kubeadm guide exactly. etcd then uses the fixed token etcd-cluster.</summary>
     [Parameter(Mandatory = true, ParameterSetName = WithoutToken)]
     public SwitchParameter NoInitialClusterToken { get; set; }
 
-    /// <summary>SSH settings of hosts whose target says nothing else: a hashtable of New-EtcdSshTarget's parameters, such as @{ UserName =
-    /// 'ubuntu'; JumpHost = 'bastion' }.</summary>
-    [Parameter, SshSettings, ValidateNotNull, PSDefaultValue(Help = "what ~/.ssh/config says")]
+    /// <summary>
+    /// The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost =
+    /// 'bastion' }. A member's SSH target overrides them.
+    /// </summary>
+    [Parameter, SshSettings, ValidateNotNull, PSDefaultValue(Help = "from ~/.ssh/config")]
     public EtcdSshSettings Ssh { get; set; } = new();
 
     /// <summary>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status
@@ -190,61 +203,84 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? ControlPlane { get; set; }
 
-    /// <summary>The user to log in as on hosts whose target names none. Default: the current user.</summary>
+    /// <summary>The SSH user for hosts whose target does not specify one. The default is the current user.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current user")]
     public string? SshUser { get; set; }
 
-    /// <summary>sshd's port on hosts whose target names none. Default: 22.</summary>
+    /// <summary>The SSH port for hosts whose target does not specify one. The default is 22.</summary>
     [Parameter, ValidateRange(1, 65535), PSDefaultValue(Help = "22")]
     public int? SshPort { get; set; }
 
-    /// <summary>Private key files for hosts whose target names none. Default: id_ed25519, id_ecdsa and id_rsa of ~/.ssh.</summary>
+    /// <summary>
+    /// The private key files for hosts whose target does not specify any. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/id_ed25519, id_ecdsa, id_rsa")]
     [ArgumentCompleter(typeof(IdentityFileCompleter))]
     public string[]? IdentityFile { get; set; }
 
-    /// <summary>OpenSSH user certificates. One that is named like its key with -cert.pub is tried without being named.</summary>
+    /// <summary>
+    /// The OpenSSH user certificate files. A certificate named after its key, with the suffix -cert.pub, is tried automatically.
+    /// </summary>
     [Parameter(DontShow = true), ValidateNotNullOrEmpty]
     public string[]? CertificateFile { get; set; }
 
-    /// <summary>Tries only the keys that identity files and certificates name, not all that an agent holds. For hosts that end the
-    /// connection after a few keys.</summary>
+    /// <summary>
+    /// Tries only the keys of the identity files and certificates, not every key in the SSH agent. Use this for hosts that disconnect after
+    /// a few failed keys.
+    /// </summary>
     [Parameter(DontShow = true)]
     public SwitchParameter IdentitiesOnly { get; set; }
 
-    /// <summary>The ssh-agent: the path of its socket, none, or SSH_AUTH_SOCK for the one that variable names.</summary>
-    [Parameter(DontShow = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "SSH_AUTH_SOCK; on Windows OpenSSH's agent")]
+    /// <summary>
+    /// The SSH agent to use: the path of its socket, none for no agent, or SSH_AUTH_SOCK for the socket in that environment variable.
+    /// </summary>
+    [Parameter(DontShow = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "SSH_AUTH_SOCK; on Windows, the OpenSSH agent")]
     public string? IdentityAgent { get; set; }
 
-    /// <summary>known_hosts files for hosts whose target names none. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</summary>
+    /// <summary>
+    /// The known_hosts files for hosts whose target does not specify any. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/known_hosts, /etc/ssh/ssh_known_hosts")]
     public string[]? KnownHostsFile { get; set; }
 
-    /// <summary>What is done with an unknown host key: Strict (default) refuses it, AcceptNew adds it to known_hosts.</summary>
+    /// <summary>Specifies how to handle an unknown host key. Strict (the default) refuses it. AcceptNew adds it to known_hosts.</summary>
     [Parameter, PSDefaultValue(Help = "Strict")]
     public EtcdHostKeyPolicy? HostKeyPolicy { get; set; }
 
-    /// <summary>Time allowed to connect and log in, such as 10s, on hosts whose target names none. Default: 30 seconds.</summary>
+    /// <summary>
+    /// The time limit to connect and log in, for hosts whose target does not specify one. Specify a duration such as 90s or 5m, or a number
+    /// of seconds.
+    /// </summary>
     [Parameter(DontShow = true), Duration, PSDefaultValue(Help = "30s")]
     public TimeSpan? ConnectTimeout { get; set; }
 
-    /// <summary>Time allowed for one command on a host, such as 2m. Default: each step's own limit.</summary>
+    /// <summary>
+    /// The time limit for one command on a host. By default, each step has its own limit. Specify a duration such as 90s or 5m, or a number
+    /// of seconds.
+    /// </summary>
     [Parameter(DontShow = true), Duration]
     public TimeSpan? CommandTimeout { get; set; }
 
-    /// <summary>How commands become root. Auto: root needs nothing, others use sudo -n, and the sudo password if one is given and sudo asks
-    /// for it. NonInteractive: sudo -n only. Password: the password is given to sudo. None: no sudo.</summary>
+    /// <summary>
+    /// Specifies how commands get root privileges. Auto uses no sudo for root; for other users it uses sudo -n, or the sudo password if one
+    /// is given and sudo requires it. NonInteractive uses only sudo -n. Password sends the password to sudo. None does not use sudo.
+    /// </summary>
     [Parameter(DontShow = true), PSDefaultValue(Help = "Auto")]
     public EtcdSudoMode? SudoMode { get; set; }
 
-    /// <summary>Hosts that lead to the members, the first hop first: [user@]host[:port], or objects of New-EtcdSshTarget. Default: the SSH
-    /// configuration's ProxyJump.</summary>
+    /// <summary>
+    /// The jump hosts to connect through, in order, as [user@]host[:port] or objects from New-EtcdSshTarget. The default is ProxyJump in
+    /// the SSH configuration.
+    /// </summary>
     [Parameter, AllowEmptyCollection]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? JumpHost { get; set; }
 
-    /// <summary>Offers SHA-1, CBC and 3DES too, last, for a host that knows nothing better. What is agreed on is warned of.</summary>
+    /// <summary>
+    /// Also offers SHA-1, CBC and 3DES, with the lowest priority, for hosts that support nothing stronger. A warning appears if a weak
+    /// algorithm is negotiated.
+    /// </summary>
     [Parameter(DontShow = true)]
     public SwitchParameter AllowWeakAlgorithms { get; set; }
 

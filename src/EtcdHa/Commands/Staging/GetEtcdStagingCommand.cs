@@ -4,26 +4,26 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows staging folders: whose they are, which private keys and snapshots they hold, when their certificates end.</summary>
+/// <summary>Lists staging folders with their cluster, private keys, snapshots and certificate expiration dates.</summary>
 /// <remarks>
-/// <para>A staging folder is where a cluster's configurations, certificates and keys are made before they are copied to the hosts. What it
-/// writes binds to every cmdlet that wants a topology and a staging folder.</para>
+/// <para>A staging folder holds the configurations, certificates and keys of a cluster on the workstation, before they are copied to the
+/// hosts. You can pipe the result to any cmdlet that takes a topology and a staging folder.</para>
 /// </remarks>
 /// <example>
-/// <summary>Where is my cluster's state?</summary>
+/// <summary>Find staging folders</summary>
 /// <code>Get-EtcdStaging</code>
-/// <para>One row for each staging folder in the current location.</para>
+/// <para>Returns one row for each staging folder in the current location.</para>
 /// </example>
 /// <example>
-/// <summary>Go on with what a folder holds</summary>
+/// <summary>Check the cluster of a staging folder</summary>
 /// <code>Get-EtcdStaging ./etcd-staging | Test-EtcdClusterHealth</code>
-/// <para>The health of the cluster that the folder belongs to.</para>
+/// <para>Returns the health of the cluster that the folder belongs to.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdStaging")]
 [OutputType(typeof(EtcdStaging))]
 public sealed class GetEtcdStagingCommand : PSCmdlet
 {
-    /// <summary>Staging folders; wildcards are allowed. Default: all in the current location.</summary>
+    /// <summary>The staging folders. Wildcards are allowed. The default is all staging folders in the current location.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("PSPath")]
     [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all in the current location")]

@@ -4,24 +4,25 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Removes the private keys and safety snapshots that a staging folder holds, or everything EtcdHa wrote there.</summary>
+/// <summary>Removes the private keys and safety snapshots from a staging folder, or all files that EtcdHa wrote there.</summary>
 /// <remarks>
-/// <para>By default the members' private keys and the CA's key go, and certificates and configurations stay, so that Test-EtcdMemberFiles
-/// can still compare. The CA's key cannot be made again: keep it (-KeepCaKey), or a copy on the first host or in a safe, if certificates
-/// are to be renewed later.</para>
+/// <para>By default, the cmdlet removes the members' private keys and the CA key. It keeps the certificates and configurations, so that
+/// Test-EtcdMemberFiles can still compare them.</para>
+/// <para>The CA key cannot be re-created, and you need it to renew certificates. Use -KeepCaKey, or make sure that you have a copy on the
+/// first host or in secure storage.</para>
 /// <para>The safety snapshots that repairs, upgrades and CA rotations saved are always removed, because they hold every secret of the
 /// cluster. To keep one, move it out of the folder first.</para>
-/// <para>-All removes the configurations, certificates and topology too. Files EtcdHa did not write stay.</para>
+/// <para>-All also removes the configurations, certificates and topology. Files that EtcdHa did not write are kept.</para>
 /// </remarks>
 /// <example>
 /// <summary>Remove all private keys</summary>
 /// <code>Remove-EtcdStaging ./etcd-staging</code>
-/// <para>Asks, then removes all private keys.</para>
+/// <para>Prompts for confirmation, then removes all private keys.</para>
 /// </example>
 /// <example>
 /// <summary>Keep the key of the CA</summary>
 /// <code>Remove-EtcdStaging ./etcd-staging -KeepCaKey -Confirm:$false</code>
-/// <para>Removes the members' keys without asking.</para>
+/// <para>Removes the members' keys without a prompt.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Remove, "EtcdStaging", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = KeysOnly)]
@@ -47,7 +48,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     [Parameter(Mandatory = true, ParameterSetName = Everything)]
     public SwitchParameter All { get; set; }
 
-    /// <summary>Writes the path of every removed file.</summary>
+    /// <summary>Returns the path of every removed file.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
@@ -56,7 +57,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         this.Attempt(StagingPath, () =>
         {
-            // Results of an earlier step arrive one a member, and the step may still be reading the folder for the next one.
+            // Remove only at the end: an earlier step sends one result per member, and might still be reading the folder for the next
+            // member.
             string path = FilePaths.New(this, StagingPath);
             if (!_folders.Exists(f => f.Path == path))
             {
@@ -70,12 +72,12 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         string effect = All ? "Remove configurations, certificates, private keys and safety snapshots"
             : KeepCaKey ? "Remove the members' private keys and safety snapshots"
-            : "Remove all private keys, with the CA's, and safety snapshots";
+            : "Remove all private keys, including the CA key, and safety snapshots";
         foreach ((string path, string given) in _folders)
         {
             this.Attempt(given, () =>
             {
-                // A path that is not there is an error: keys believed removed would lie elsewhere.
+                // A missing path is an error. Otherwise the user would think that keys were removed while they still exist elsewhere.
                 FilePaths.Existing(this, given, literal: true);
                 if (ShouldProcess(path, effect))
                 {
@@ -101,7 +103,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         StagingRemoval removal = folder.Remove();
         if (removal.Remaining.Count > 0)
         {
-            WriteWarning($"Not written by EtcdHa and left alone: {string.Join(", ", removal.Remaining)}");
+            WriteWarning($"These files were kept because EtcdHa did not write them: {string.Join(", ", removal.Remaining)}");
         }
 
         return removal.Removed;

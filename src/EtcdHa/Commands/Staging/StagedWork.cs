@@ -3,11 +3,13 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>The beginning of a step that may be the first in its staging folder.</summary>
+/// <summary>Initializes the staging folder for a step that can be the first to use it.</summary>
 internal static class StagedWork
 {
-    /// <summary>Gives each cluster's topology its token and writes it into the cluster's staging folder, just before the cluster's members
-    /// come.</summary>
+    /// <summary>
+    /// Assigns a token to each cluster's topology and saves the topology in its staging folder, just before it returns that cluster's
+    /// members.
+    /// </summary>
     /// <returns>The members, cluster by cluster, with the topology that has the token.</returns>
     public static IEnumerable<MemberWork> Begin(IReadOnlyList<MemberWork> members, CancellationToken cancellationToken)
     {

@@ -1,14 +1,14 @@
 namespace EtcdHa.Commands;
 
-/// <summary>What a cmdlet has to do with the staging folder.</summary>
+/// <summary>How a cmdlet uses the staging folder.</summary>
 internal enum StagingUse
 {
-    /// <summary>It compares with the folder if there is one.</summary>
+    /// <summary>The cmdlet compares with the folder if it exists.</summary>
     IfPresent,
 
-    /// <summary>It reads or writes the folder, which can be one cluster's only.</summary>
+    /// <summary>The cmdlet reads or writes the folder, which must belong to only one cluster.</summary>
     Needed,
 
-    /// <summary>Nothing: it need not be the cluster's.</summary>
+    /// <summary>The cmdlet does not require the folder to belong to the cluster.</summary>
     None,
 }

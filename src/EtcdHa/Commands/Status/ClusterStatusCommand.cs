@@ -8,31 +8,38 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that asks clusters how they are, many at the same time.</summary>
+/// <summary>The base class of cmdlets that query the status of many clusters in parallel.</summary>
 public abstract class ClusterStatusCommand : SshCommand
 {
     private readonly List<string> _backupFolders = [];
 
     /// <inheritdoc/>
-    /// <remarks>Not a parameter here: a cluster is asked whole.</remarks>
+    /// <remarks>Not a parameter: the cmdlet always queries the whole cluster.</remarks>
     public sealed override string[]? Member { get; set; }
 
-    /// <summary>Folders in which each cluster's newest verified backup is looked for; wildcards are allowed. One that cannot be read is an
-    /// error, and the clusters are asked all the same. Default: none.</summary>
+    /// <summary>
+    /// The folders to search for each cluster's newest verified backup. Wildcards are allowed. An unreadable folder causes an error, but
+    /// the clusters are still queried.
+    /// </summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string[] BackupPath { get; set; } = [];
 
-    /// <summary>Reaches the members' ports through each host's SSH connection. Without it no host is logged in to. Where the staging
-    /// folder has no client certificate, that of a member's host is used. Give the passphrase of an encrypted key by -KeyPassphrase: typing
-    /// it takes the first clusters' time.</summary>
+    /// <summary>
+    /// Connects to the members through SSH. Unless this switch or throughSsh in the topology is set, the cmdlet does not log in to the
+    /// hosts. If the staging folder has no client certificate, the certificate on a member's host is used. For an encrypted key, use
+    /// -KeyPassphrase, because the time at a passphrase prompt counts toward the timeout.
+    /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
 
-    /// <summary>Seconds a cluster has to answer. A member has two fifths of it.</summary>
+    /// <summary>
+    /// How long to wait for a cluster to respond. Each member gets 40% of this time. Specify a duration such as 90s or 5m, or a number of
+    /// seconds.
+    /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How many clusters are asked at the same time.</summary>
+    /// <summary>The maximum number of clusters to query in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = 32;
 
@@ -49,8 +56,8 @@ public abstract class ClusterStatusCommand : SshCommand
         }
     }
 
-    /// <summary>Asks all clusters.</summary>
-    /// <param name="tell">Told of each as soon as it answered, or did not.</param>
+    /// <summary>Queries all clusters.</summary>
+    /// <param name="tell">Called for each cluster as soon as it has responded or failed.</param>
     private protected async Task QueryAsync(
         IReadOnlyList<MemberWork> clusters, Action<EtcdClusterStatus> tell, IPipeline pipeline, CancellationToken cancellationToken)
     {
@@ -60,13 +67,13 @@ public abstract class ClusterStatusCommand : SshCommand
             pipeline.Attempt(folder, () => backups.AddRange(BackupFiles.FindIn(folder)));
         }
 
-        // Not the pipeline's connections, which stay open until it ends: there may be thousands.
+        // Use a separate pool. The pipeline's connections stay open until it ends, and there could be thousands.
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.Through(hops => SshParameters.Connector(pipeline, hops));
         ClusterStatusReader ReaderOf(EtcdTopology topology) => new(
             ssh, ThroughSsh || topology.ThroughSsh, Targets, backups, Timeout, TimeProvider.System);
         await HostFanOut.RunAsync(
-            pipeline, "Asking clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
+            pipeline, "Querying clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
             async (cluster, _, token) => tell(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),
             cancellationToken, unit: "clusters");
     }

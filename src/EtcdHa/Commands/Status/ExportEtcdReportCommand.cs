@@ -9,36 +9,36 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes what a cluster is into one HTML page for people and paper, or JSON for programs: evidence for those who have to vouch
-/// for it.</summary>
+/// <summary>Creates an audit report of a cluster as an HTML page or a JSON file.</summary>
 /// <remarks>
-/// <para>Every host is looked at and every endpoint asked; nothing is changed. The report holds the topology, health with raft terms and
-/// indexes, member and cluster IDs, versions of etcd, kubelet and container runtime, the image's digest, every certificate's serial number,
-/// names and end, every file's hash, owner and mode, and who looked, where and when. Its top says whether the cluster is healthy, what
-/// needs attention, and which certificate ends first.</para>
-/// <para>There is no secret in it: of keys the hash of the file, of extra environment variables the names, of an extra argument that is a
-/// password nothing. The page needs no other file, and no network. The JSON has a schema, etcd-report.schema.json, which is written beside
-/// it unless -NoSchema is given, and a schemaVersion: while its first number stays, keys are added only.</para>
-/// <para>A host that cannot be looked at is an error, and a row of the report that says why. Without a client certificate, as when only the
-/// topology is there, the health is not asked, with a warning; -CaPath, -CertificatePath and -KeyPath name one. The report is always of the
-/// whole cluster, whatever -Member says.</para>
+/// <para>The cmdlet inspects every host and queries every endpoint. It changes nothing on the hosts. The report starts with a summary:
+/// whether the cluster is healthy, what needs attention, and which certificate expires first.</para>
+/// <para>The details include the topology; health with Raft terms and indexes; member and cluster IDs; the versions of etcd, the kubelet
+/// and the container runtime; the image digest; each certificate's serial number, names and expiration date; and each file's hash, owner
+/// and mode. The report also records who created it, where and when.</para>
+/// <para>The report contains no secrets. It has only the hashes of key files and the names of extra environment variables, and it omits
+/// passwords in extra arguments. The HTML page is self-contained and works offline.</para>
+/// <para>Unless you use -NoSchema, etcd-report.schema.json is written next to the JSON file. Within a major schemaVersion, keys are only
+/// added.</para>
+/// <para>A host that cannot be inspected causes an error, and the report shows the reason. Without a client certificate, the health check
+/// is skipped with a warning. Use -CaPath, -CertificatePath and -KeyPath to provide one. The report always covers the whole cluster.</para>
 /// </remarks>
 /// <example>
-/// <summary>One page and the JSON beside it</summary>
+/// <summary>Create an HTML report and a JSON report</summary>
 /// <code>$topology | Export-EtcdReport -Path ./report.html -Format Both</code>
 /// <para>Writes report.html, report.json and the schema.</para>
 /// </example>
 /// <example>
-/// <summary>A standing cluster of which only the topology file is left</summary>
+/// <summary>Create a report without a staging folder</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath
 /// ./client.key</code>
 /// <para>Queries the endpoints as a client with this certificate.</para>
 /// </example>
 /// <example>
-/// <summary>Which certificates end in the next ninety days</summary>
+/// <summary>Find certificates that expire in the next 90 days</summary>
 /// <code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file
 /// -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</code>
-/// <para>The JSON as objects.</para>
+/// <para>Reads the JSON report and filters its certificates.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdReport", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
@@ -55,7 +55,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     private string _path = "";
     private EtcdTopology? _topology;
 
-    /// <summary>The topology, or the result of any earlier step, which carries it.</summary>
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
@@ -63,38 +63,42 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The file, taken literally. For both forms, the name that .html and .json are put to.</summary>
+    /// <summary>
+    /// The path of the report. Wildcards are not expanded. With -Format Both, the files get the extensions .html and .json.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = OfRun)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>The form: Html, Json or Both. Auto: by the file's name, Json for .json, else Html.</summary>
+    /// <summary>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</summary>
     [Parameter]
     public EtcdReportFormat Format { get; set; } = EtcdReportFormat.Auto;
 
-    /// <summary>Writes no schema beside JSON.</summary>
+    /// <summary>Skips writing the schema next to the JSON file.</summary>
     [Parameter]
     public SwitchParameter NoSchema { get; set; }
 
-    /// <summary>The CA certificate, PEM. Default: the staging folder's.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
+    /// <summary>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CaPath { get; set; }
 
-    /// <summary>The client certificate, PEM. Default: the healthcheck-client's of the staging folder.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
+    /// <summary>
+    /// The path of the client certificate, in PEM format. The default is the healthcheck-client certificate in the staging folder.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CertificatePath { get; set; }
 
-    /// <summary>The client certificate's key, PEM. Default: the healthcheck-client's of the staging folder.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
+    /// <summary>The path of the client key, in PEM format. The default is the healthcheck-client key in the staging folder.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? KeyPath { get; set; }
 
-    /// <summary>Replaces files that are there.</summary>
+    /// <summary>Overwrites existing files.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>Writes the file objects to the pipeline.</summary>
+    /// <summary>Returns the files that were written.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
@@ -105,7 +109,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Looking at hosts";
+    private protected override string Activity => "Inspecting hosts";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Begin()
@@ -181,7 +185,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         catch (EtcdCertificateException e) when (_client is (null, null, null) && e.Id == EtcdError.ClientCertificateMissing)
         {
             problem = e.Message;
-            cluster.Pipeline.WriteWarning($"The health is not asked: {e.Message}");
+            cluster.Pipeline.WriteWarning($"The health check was skipped: {e.Message}");
             return null;
         }
     }

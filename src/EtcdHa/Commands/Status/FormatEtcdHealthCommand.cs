@@ -2,32 +2,33 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes the health of a cluster in the words of etcdctl, with its exit code, for scripts that were written for it.</summary>
+/// <summary>Formats health results like etcdctl output, with its exit code, for scripts that were written for etcdctl.</summary>
 /// <remarks>
-/// <para>V3 is etcdctl endpoint health: "… is healthy: successfully committed proposal: took = 12.1ms", and "Error: unhealthy cluster" at
-/// the end if one is not; exit code 0 or 1; -Output Simple, Json or Table as -w. V2 is etcdctl cluster-health of the old page: a line a
-/// member, in the order of their IDs, and at last "cluster is healthy", "cluster is degraded" or "cluster is unavailable"; exit code 0 or
-/// 5.</para>
-/// <para>One object is written for all rows. It shows as its lines; Lines holds them for a file, and ExitCode is what a script ends with: a
-/// cmdlet cannot set $LASTEXITCODE. etcdctl writes V3's unhealthy endpoints and its last line to standard error and all else to standard
-/// output: ErrorLines and OutputLines.</para>
-/// <para>The words are etcdctl's, but for the reason of a failure, which says more where more is known. The endpoints come in the order of
-/// the topology. No row at all is not healthy.</para>
+/// <para>The style V3 matches etcdctl endpoint health: "… is healthy: successfully committed proposal: took = 12.1ms", followed by "Error:
+/// unhealthy cluster" if an endpoint is unhealthy. The exit code is 0 or 1. -Output corresponds to the -w option.</para>
+/// <para>The style V2 matches etcdctl cluster-health in the old kubeadm guide. It has one line for each member, sorted by ID, followed by
+/// "cluster is healthy", "cluster is degraded" or "cluster is unavailable". The exit code is 0 or 5.</para>
+/// <para>The cmdlet returns one object for all input. Lines contains the text. ExitCode contains the exit code for your script, because a
+/// cmdlet cannot set $LASTEXITCODE.</para>
+/// <para>ErrorLines contains what etcdctl writes to standard error: V3's unhealthy endpoints and its last line. OutputLines contains the
+/// rest.</para>
+/// <para>The text matches etcdctl, except that the reason for a failure can be more detailed. Endpoints are listed in topology order. Empty
+/// input counts as unhealthy.</para>
 /// </remarks>
 /// <example>
-/// <summary>As the old page ends</summary>
+/// <summary>Print the health as in the old kubeadm guide</summary>
 /// <code>$topology | Test-EtcdClusterHealth | Format-EtcdHealth -Style V2</code>
-/// <para>A line a member, then "cluster is healthy".</para>
+/// <para>Prints one line for each member, followed by "cluster is healthy".</para>
 /// </example>
 /// <example>
-/// <summary>A script with etcdctl's exit code</summary>
+/// <summary>Exit a script with the exit code of etcdctl</summary>
 /// <code>$health = $topology | Test-EtcdClusterHealth | Format-EtcdHealth; $health.Lines; exit $health.ExitCode</code>
-/// <para>Prints as etcdctl endpoint health, and ends with 0 or 1.</para>
+/// <para>Prints the same text as etcdctl endpoint health and exits with 0 or 1.</para>
 /// </example>
 /// <example>
-/// <summary>JSON for a program that reads etcdctl's</summary>
+/// <summary>Produce JSON in the format of etcdctl</summary>
 /// <code>($topology | Test-EtcdClusterHealth | Format-EtcdHealth -Output Json).OutputLines | ConvertFrom-Json</code>
-/// <para>As etcdctl endpoint health -w json.</para>
+/// <para>The JSON matches etcdctl endpoint health -w json.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Format, "EtcdHealth")]
 [OutputType(typeof(EtcdHealthReport))]
@@ -35,15 +36,15 @@ public sealed class FormatEtcdHealthCommand : PSCmdlet
 {
     private readonly List<EtcdEndpointHealth> _rows = [];
 
-    /// <summary>Rows of Test-EtcdClusterHealth.</summary>
+    /// <summary>The results of Test-EtcdClusterHealth.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true), ValidateNotNull]
     public EtcdEndpointHealth[] InputObject { get; set; } = [];
 
-    /// <summary>Whose words: V3 is etcdctl endpoint health, V2 is etcdctl cluster-health.</summary>
+    /// <summary>The command to imitate: V3 is etcdctl endpoint health, and V2 is etcdctl cluster-health.</summary>
     [Parameter(Position = 0)]
     public EtcdHealthStyle Style { get; set; } = EtcdHealthStyle.V3;
 
-    /// <summary>The form, as etcdctl's -w: Simple, Json or Table. V2 knows Simple only.</summary>
+    /// <summary>The output format, like the -w option of etcdctl: Simple, Json or Table. V2 supports only Simple.</summary>
     [Parameter]
     public EtcdHealthOutput Output { get; set; } = EtcdHealthOutput.Simple;
 
@@ -55,7 +56,7 @@ public sealed class FormatEtcdHealthCommand : PSCmdlet
     {
         if (Style == EtcdHealthStyle.V2 && Output != EtcdHealthOutput.Simple)
         {
-            WriteWarning($"etcdctl cluster-health has no {Output} output; its lines are written.");
+            WriteWarning($"etcdctl cluster-health has no {Output} output. The Simple format is used instead.");
         }
 
         WriteObject(Style == EtcdHealthStyle.V2 ? EtcdctlReport.V2(_rows) : EtcdctlReport.V3(_rows, Output));

@@ -2,28 +2,30 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows the members of a running cluster by its own list, joined with their hosts: one row each, with the cmdlet that mends
-/// what is wrong.</summary>
+/// <summary>Lists the members of a running cluster with their state and the cmdlet that fixes any problem.</summary>
 /// <remarks>
-/// <para>Members that joined half are told apart: added and never started, failing at each start, or learners that wait for their vote. So
-/// are members that are down from those that lost their data, and those that only the cluster has, or only the topology.</para>
-/// <para>Format-List * shows more: IDs, peer URLs, the container, and whose data the host has. Nothing is changed.</para>
+/// <para>The cmdlet combines etcd's member list with information from the hosts. It distinguishes members that never started, fail at every
+/// start, or are learners that wait for promotion. It also distinguishes members that are down from members that lost their data, and
+/// reports members that are only in the cluster or only in the topology.</para>
+/// <para>Use Format-List * to see the IDs, the peer URLs, the container, and the owner of the data on the host. The cmdlet changes
+/// nothing.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
-/// <summary>Who the members are, and how</summary>
+/// <summary>List the members and their state</summary>
 /// <code>$topology | Get-EtcdMember</code>
-/// <para>One row a member.</para>
+/// <para>Returns one row for each member.</para>
 /// </example>
 /// <example>
-/// <summary>Repair what has lost its data</summary>
+/// <summary>Repair a member that has lost its data</summary>
 /// <code>$topology | Get-EtcdMember | Where-Object State -EQ DataLost | Repair-EtcdMember</code>
-/// <para>Asks first.</para>
+/// <para>Prompts for confirmation before the repair.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdMember")]
 [OutputType(typeof(EtcdMemberStatus))]
 public sealed class GetEtcdMemberCommand : ClusterCommand
 {
-    private protected override string Activity => "Looking at the members";
+    private protected override string Activity => "Inspecting the members";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
@@ -32,7 +34,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
         ClusterView view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {
-            // A login may take longer than one look.
+            // Observe again, because an SSH login can take longer than one observation.
             view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 

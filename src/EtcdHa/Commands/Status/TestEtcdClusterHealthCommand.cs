@@ -13,46 +13,46 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Tells the health of every endpoint of the cluster, as etcdctl endpoint health and endpoint status do, without
-/// etcdctl.</summary>
+/// <summary>Checks the health of every endpoint, like etcdctl endpoint health and endpoint status.</summary>
 /// <remarks>
-/// <para>Each endpoint is asked over gRPC with mutual TLS: a linearizable read, the alarms, the status. One row an endpoint; an endpoint
-/// that does not answer is a row that says why. An alarm of one member makes every endpoint unhealthy, as in etcdctl. Format-Table -View
-/// Status shows what etcdctl endpoint status does: IDs, raft term and index, size.</para>
-/// <para>Any etcd 3 is asked for what it has: 3.6 tells the quota and the storage's version too, and a server without alarms raises
-/// none.</para>
-/// <para>The healthcheck-client certificate of the staging folder is used, with -Client ApiServer the API servers' one, or the files named.
-/// With -ThroughSsh the client port is reached through each host's SSH connection, for workstations that port 2379 is closed to; with -From
-/// every member is reached from one host, such as a control plane's, so that its way to the members is tested. No port opens on the
-/// workstation for it. Logging in counts towards -CommandTimeout; with -Wait a login that takes longer goes on into the next
-/// round.</para>
-/// <para>A member that runs in another cluster than the topology founds gets a warning that says what that means: a data directory of an
-/// older cluster, or members that were removed since. It is told by the cluster IDs, which Get-EtcdMemberIdentity shows, and does not make an
-/// endpoint unhealthy. etcd answers no client before its cluster has a leader, so that one stray member of a larger old cluster is a row
-/// without IDs.</para>
-/// <para>A learner is a member without a vote that still catches up. It is healthy while it follows a leader; the column Role tells how far
-/// it is.</para>
-/// <para>A member whose server certificate ends within 30 days gets a warning, too; CertificateNotAfter tells when.</para>
+/// <para>The cmdlet does not need etcdctl. It connects to each endpoint over gRPC with mutual TLS, performs a linearizable read, and gets
+/// the alarms and the status. It returns one row for each endpoint, with the reason if the endpoint is unhealthy. As in etcdctl, an alarm
+/// on one member makes every endpoint unhealthy.</para>
+/// <para>Use Format-Table -View Status to see the columns of etcdctl endpoint status: IDs, Raft term and index, and size.</para>
+/// <para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the quota and the storage version. A server that does not
+/// support alarms reports none.</para>
+/// <para>By default, the cmdlet uses the healthcheck-client certificate in the staging folder. Use -Client ApiServer for the API server's
+/// certificate, or specify certificate files.</para>
+/// <para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control
+/// plane host, to every member. Neither opens a port on the workstation. The SSH login counts toward -CommandTimeout. With -Wait, a slower
+/// login continues during the next attempt.</para>
+/// <para>If a member's cluster ID differs from the ID that Get-EtcdMemberIdentity computes from the topology, a warning explains the likely
+/// cause: data from an older cluster, or members that were removed. This does not make the endpoint unhealthy. etcd responds only when its
+/// cluster has a leader, so a single leftover member of a larger old cluster has a row without IDs.</para>
+/// <para>A learner is a non-voting member that is catching up. It is healthy while it follows a leader. The Role column shows its
+/// progress.</para>
+/// <para>The cmdlet also warns if a server certificate expires within 30 days. CertificateNotAfter has the date.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
-/// <summary>Ask every endpoint</summary>
+/// <summary>Check every endpoint</summary>
 /// <code>$topology | Test-EtcdClusterHealth</code>
-/// <para>One row an endpoint.</para>
+/// <para>Returns one row for each endpoint.</para>
 /// </example>
 /// <example>
 /// <summary>Wait for a cluster that is starting</summary>
 /// <code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300 -ThroughSsh</code>
-/// <para>Waits until all are healthy, through SSH.</para>
+/// <para>Connects through SSH and waits until all members are healthy.</para>
 /// </example>
 /// <example>
-/// <summary>See that a control plane reaches every member with the API server's certificate</summary>
+/// <summary>Test that a control plane host can reach every member</summary>
 /// <code>$topology | Test-EtcdClusterHealth -From ubuntu@10.0.0.10 -Client ApiServer</code>
-/// <para>The certificate is the staging folder's; the connections come from the host.</para>
+/// <para>Connects from that host with the API server's client certificate from the staging folder.</para>
 /// </example>
 /// <example>
-/// <summary>Decide in a script</summary>
+/// <summary>Fail a script if the cluster is unhealthy</summary>
 /// <code>if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { exit 1 }</code>
-/// <para>For scripts: true when every endpoint is healthy.</para>
+/// <para>Returns $true if every endpoint is healthy.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [Rows])]
@@ -67,19 +67,25 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private (string? Ca, string? Certificate, string? Key) _files;
     private bool _waits;
 
-    /// <summary>Gives one Boolean instead of rows.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if every endpoint is healthy.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Asks again until every endpoint is healthy or -Timeout is over.</summary>
+    /// <summary>Retries until every endpoint is healthy or -Timeout expires.</summary>
     [Parameter]
     public SwitchParameter Wait { get; set; }
 
-    /// <summary>How long to wait for all members to become healthy. This parameter implies -Wait.</summary>
+    /// <summary>
+    /// How long to wait for all members to become healthy. This parameter implies -Wait. Specify a duration such as 90s or 5m, or a number
+    /// of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>Seconds one endpoint has to answer, connecting and logging in over SSH included.</summary>
+    /// <summary>
+    /// How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a
+    /// number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -87,26 +93,30 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
 
-    /// <summary>Reaches every client port through the SSH connection of this host, such as a control plane's: [user@]host[:port], a
-    /// member's name, or what New-EtcdSshTarget makes. Settings left out are the topology's.</summary>
+    /// <summary>
+    /// The host to connect from, such as a control plane host. Specify [user@]host[:port], a member name, or an object from
+    /// New-EtcdSshTarget. Omitted SSH settings come from the topology.
+    /// </summary>
     [Parameter, ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     public EtcdSshTarget? From { get; set; }
 
-    /// <summary>As whom to ask: Healthcheck is the members' healthcheck-client, ApiServer the API servers' apiserver-etcd-client.</summary>
+    /// <summary>The client certificate to use: Healthcheck (healthcheck-client) or ApiServer (apiserver-etcd-client).</summary>
     [Parameter]
     public EtcdClientIdentity Client { get; set; } = EtcdClientIdentity.Healthcheck;
 
-    /// <summary>The CA certificate, PEM. Default: the staging folder's.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
+    /// <summary>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CaPath { get; set; }
 
-    /// <summary>The client certificate, PEM. Default: a member's certificate of -Client in the staging folder.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
+    /// <summary>
+    /// The path of the client certificate, in PEM format. The default is the certificate in the staging folder that -Client selects.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CertificatePath { get; set; }
 
-    /// <summary>The client certificate's key, PEM. Default: a member's key of -Client in the staging folder.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the staging folder's")]
+    /// <summary>The path of the client key, in PEM format. The default is the key in the staging folder that -Client selects.</summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? KeyPath { get; set; }
 
     private protected override void Begin()
@@ -131,7 +141,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        // Results of an earlier step come as they were done; the table is in the topology's order.
+        // Results of an earlier step arrive in completion order. Sort them in topology order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
         var direct = new HealthProbe(new EtcdHealthClient(), null, Targets);
@@ -191,13 +201,13 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // A member's name is its host, as everywhere.
+    // In -From, a member's name stands for that member's host.
     private EtcdSshTarget? FromOf(EtcdTopology topology)
         => topology.Members.FirstOrDefault(m => m.Name == From?.HostName) is { } member
             ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
             : From;
 
-    // A token that New-EtcdTopology made up is this cluster's only if the staging folder keeps it.
+    // A token that New-EtcdTopology generated identifies this cluster only if the staging folder has stored it.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows
@@ -214,8 +224,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         foreach (EtcdEndpointHealth row in rows.Where(r => r.CertificateNotAfter < DateTimeOffset.UtcNow + CertificateReview.Month))
         {
             pipeline.WriteWarning(
-                $"{row.Member}: its server certificate ends {Display.Moment(row.CertificateNotAfter!.Value)}. "
-                + "Get-EtcdCertificate shows all, Update-EtcdCertificate renews them.");
+                $"{row.Member}: its server certificate expires {Display.Moment(row.CertificateNotAfter!.Value)}. "
+                + "Run Get-EtcdCertificate to list all certificates, and Update-EtcdCertificate to renew them.");
         }
 
         if (Quiet)

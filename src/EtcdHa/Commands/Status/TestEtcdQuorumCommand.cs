@@ -2,23 +2,24 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Tells whether a running cluster can do without some members, with the arithmetic: what every command that disturbs a member
-/// asks itself.</summary>
+/// <summary>Checks whether you can restart, stop, add or remove members without losing the quorum.</summary>
 /// <remarks>
-/// <para>Go: it may be done now. Wait: not yet, and what keeps it may pass. No: it may not. Members that could not be asked never count for
-/// those that stay. Nothing is changed.</para>
-/// <para>With -Member the named members are away at the same time; without it each member of the topology is judged by itself. Add needs no
-/// member.</para>
+/// <para>Every command that disrupts a member runs this same check. Go means that the step is safe now. Wait means that a condition that
+/// might be temporary blocks it. No means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet
+/// changes nothing.</para>
+/// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, it evaluates each member
+/// separately. -Step Add needs no member.</para>
+/// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
-/// <summary>May this host be restarted?</summary>
+/// <summary>Reboot a host only if it is safe</summary>
 /// <code>if ($topology | Test-EtcdQuorum -Member infra1 -Step Restart -Quiet) { Restart-Computer infra1 }</code>
-/// <para>True only where the others keep the cluster up.</para>
+/// <para>Returns $true only if the other members keep the quorum.</para>
 /// </example>
 /// <example>
-/// <summary>See which members can be missed</summary>
+/// <summary>Find out which members can be stopped</summary>
 /// <code>$topology | Test-EtcdQuorum -Step Stop</code>
-/// <para>One row a member.</para>
+/// <para>Returns one row for each member.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdQuorum", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdQuorumDecision), ParameterSetName = [Rows])]
@@ -30,15 +31,15 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private bool _isAllowed = true;
 
-    /// <summary>What is to be done: Restart (default), Stop, Add or Remove.</summary>
+    /// <summary>The step to evaluate: Restart (the default), Stop, Add or Remove.</summary>
     [Parameter]
     public EtcdQuorumStep Step { get; set; }
 
-    /// <summary>Gives one Boolean instead of rows.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if the step is safe now.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    private protected override string Activity => "Looking at the cluster";
+    private protected override string Activity => "Inspecting the cluster";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

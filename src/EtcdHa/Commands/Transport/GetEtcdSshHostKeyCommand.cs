@@ -7,36 +7,37 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Shows the SSH host keys of hosts, for comparison with the keys on the hosts themselves.</summary>
+/// <summary>Gets the SSH host keys and fingerprints of hosts so that you can verify them.</summary>
 /// <remarks>
-/// <para>Connects to sshd as far as its host key and no further: nobody logs in, and known_hosts is read but never written. Each key of a
-/// host, Ed25519, ECDSA and RSA, is one object with its SHA-256 fingerprint and with what known_hosts says of it: Known, Unknown, Changed,
-/// Revoked or, of a certificate, Invalid.</para>
-/// <para>A host certificate is one object more: Type is the certificate's, AuthorityFingerprint tells its CA, Principals, ValidAfter and
-/// ValidBefore for which hosts and how long it is, and Problem why it does not count, if so. Its KnownHostsLine trusts the CA for the host,
-/// which is more than one key: trust a CA only whose fingerprint you have from its owner.</para>
-/// <para>A key shown here has come over the network. Compare its fingerprint with what 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub'
-/// prints on the host's own console before its KnownHostsLine is added to known_hosts.</para>
-/// <para>A host shows one key a connection, and sshd 9.8 and newer shuts out for a while who often connects without logging in
-/// (PerSourcePenalties): after some runs in a row wait a minute.</para>
-/// <para>Jump hosts are verified and logged in to as for any other command; the host behind them is not.</para>
-/// <para>Where and how a host is reached comes from the target, then from the topology, if one is given, then from ~/.ssh/config. With a
-/// pinned fingerprint known_hosts is not read: the key that has it is Known.</para>
+/// <para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519,
+/// ECDSA and RSA), with its SHA-256 fingerprint and its status in known_hosts: Known, Unknown, Changed, Revoked or, for a certificate,
+/// Invalid.</para>
+/// <para>A host certificate is returned as an additional object. AuthorityFingerprint identifies its CA. Principals, ValidAfter and
+/// ValidBefore show for which hosts and when it is valid. Problem shows why it is not accepted, if applicable. Its KnownHostsLine trusts
+/// the CA, not only one key, so first get the CA's fingerprint from its owner.</para>
+/// <para>The keys are received over the network and are not verified. Before you add a KnownHostsLine to known_hosts, compare the
+/// fingerprint with the output of 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console.</para>
+/// <para>Each key needs a separate connection. sshd 9.8 and later temporarily blocks clients that often connect without logging in
+/// (PerSourcePenalties). After several runs in a row, wait a minute.</para>
+/// <para>The cmdlet verifies and logs in to jump hosts as usual, but does not log in to the target host.</para>
+/// <para>Connection settings come from the SSH target, then the topology, and then ~/.ssh/config. If a fingerprint is pinned, known_hosts
+/// is not read, and the matching key is reported as Known.</para>
+/// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
-/// <summary>The keys of a cluster's hosts</summary>
+/// <summary>Get the keys of all hosts in a cluster</summary>
 /// <code>$topology | Get-EtcdSshHostKey</code>
 /// <para>Shows host, type, fingerprint and status of every key.</para>
 /// </example>
 /// <example>
-/// <summary>The keys of some hosts</summary>
+/// <summary>Get the keys of specific hosts</summary>
 /// <code>'10.0.0.6', 'ubuntu@10.0.0.7:2222' | Get-EtcdSshHostKey</code>
 /// <para>No topology is needed.</para>
 /// </example>
 /// <example>
-/// <summary>The line for known_hosts</summary>
+/// <summary>Get the line to add to known_hosts</summary>
 /// <code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Where-Object Type -EQ ssh-ed25519 | Select-Object -ExpandProperty KnownHostsLine</code>
-/// <para>Prints the line to add to known_hosts once the fingerprint was compared.</para>
+/// <para>Add the line to known_hosts after you have verified the fingerprint.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdSshHostKey", DefaultParameterSetName = OfCluster)]
 [OutputType(typeof(EtcdSshHostKey))]
@@ -47,7 +48,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
 
     private readonly List<(string Name, Func<SshTargetResolver, ResolvedSshTarget> Resolve)> _hosts = [];
 
-    /// <summary>The hosts: [user@]host[:port], or objects of New-EtcdSshTarget.</summary>
+    /// <summary>The hosts, as [user@]host[:port] or objects from New-EtcdSshTarget.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = OfTargets)]
     [ValidateNotNull]
@@ -55,12 +56,12 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[] SshTarget { get; set; } = [];
 
-    /// <summary>The topology: the hosts of all its members.</summary>
+    /// <summary>The topology, or the path of its file. The cmdlet gets the keys of all members' hosts.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfCluster)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>How many hosts are asked at the same time.</summary>
+    /// <summary>The maximum number of hosts to query in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
@@ -86,7 +87,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
         ISshConnector hops = connections.Through(own => SshParameters.Connector(pipeline, own));
         await HostFanOut.RunAsync(
             pipeline,
-            "Asking for SSH host keys",
+            "Getting SSH host keys",
             _hosts,
             host => host.Name,
             ThrottleLimit,
@@ -98,7 +99,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
                     pipeline.WriteVerbose($"{host.Name}: {notice}");
                 }
 
-                pipeline.WriteVerbose($"{host.Name}: asking {resolved.ToPath()}");
+                pipeline.WriteVerbose($"{host.Name}: querying {resolved.ToPath()}");
                 output.WriteAll(await SshHostKeyScanner.ScanAsync(resolved, hops, token));
             },
             cancellationToken);

@@ -7,30 +7,34 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that reaches hosts over SSH. Consecutive ones of a pipeline use one connection a host, which ends with the
-/// pipeline.</summary>
+/// <summary>
+/// The base class of cmdlets that connect to hosts over SSH. The cmdlets in a pipeline share one connection per host, which closes when the
+/// pipeline ends.
+/// </summary>
 public abstract class SshCommand : MemberCommand
 {
     private SshTargetResolver? _targets;
     private SshConnectionLease? _connections;
 
-    /// <summary>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host,
-    /// and given to sudo when it asks. Jump hosts do not get it.</summary>
+    /// <summary>
+    /// The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys,
+    /// and is also used for sudo. It is not sent to jump hosts.
+    /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
 
-    /// <summary>What sudo on the hosts asks for. Default: the password of -Credential.</summary>
+    /// <summary>The password for sudo. The default is the password of -Credential.</summary>
     [Parameter]
     public SecureString? SudoPassword { get; set; }
 
-    /// <summary>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</summary>
+    /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
     /// <summary>Whether the cmdlet must write nothing: it only reads, or -WhatIf is set.</summary>
     private protected bool IsDryRun { get; private set; }
 
-    /// <summary>Decides how a host is reached.</summary>
+    /// <summary>The resolver for the SSH settings of each host.</summary>
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
 
@@ -49,7 +53,7 @@ public abstract class SshCommand : MemberCommand
         _connections?.Dispose();
     }
 
-    /// <summary>Looks at the parameters before the first input object, on the pipeline thread.</summary>
+    /// <summary>Validates the parameters before the first input object. Runs on the pipeline thread.</summary>
     private protected virtual void Begin()
     {
     }
@@ -64,11 +68,13 @@ public abstract class SshCommand : MemberCommand
             ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Connects to hosts, or uses the connection that an earlier cmdlet of the pipeline opened. One connector a command: it asks
-    /// for each passphrase once.</summary>
+    /// <summary>
+    /// Returns a connector that opens connections or reuses those of an earlier cmdlet in the pipeline. Use one connector per command, so
+    /// that the user is prompted for each passphrase only once.
+    /// </summary>
     private protected ISshConnector Connector(IPipeline pipeline) => _connections!.Through(hops => SshParameters.Connector(pipeline, hops));
 
-    /// <summary>What is about to be done to reach a host, for verbose text.</summary>
+    /// <summary>Returns the verbose message that says whether a connection is opened or reused.</summary>
     private protected string Reaching(ResolvedSshTarget target) =>
         _connections!.IsConnected(target) ? $"using the open connection to {target}" : $"connecting to {target.ToPath()}";
 }

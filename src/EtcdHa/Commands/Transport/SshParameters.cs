@@ -7,42 +7,44 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>What the parameters for SSH mean, for the cmdlets that have them.</summary>
+/// <summary>Converts the values of the SSH parameters that several cmdlets share.</summary>
 internal static class SshParameters
 {
-    /// <summary>A switch's value; null when it was not given, so that the topology's counts.</summary>
+    /// <summary>Returns the value of a switch, or null if it was not specified, so that the topology's setting applies.</summary>
     public static bool? Given(PSCmdlet cmdlet, SwitchParameter value, string name) =>
         cmdlet.MyInvocation.BoundParameters.ContainsKey(name) ? value.IsPresent : null;
 
-    /// <summary>An agent: a path is made absolute; none, SSH_AUTH_SOCK, $NAME and a pipe of Windows stay as they are.</summary>
+    /// <summary>Makes an agent path absolute. Returns none, SSH_AUTH_SOCK, $NAME and Windows pipe names unchanged.</summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string? Agent(PSCmdlet cmdlet, string? agent) =>
         agent is null || agent is "SSH_AUTH_SOCK" || agent.StartsWith('$') || agent.StartsWith(@"\\.\", StringComparison.Ordinal) ? agent
         : agent.Equals("none", StringComparison.OrdinalIgnoreCase) ? "none"
         : FilePaths.New(cmdlet, agent);
 
-    /// <summary>Key and known_hosts files: paths are made absolute, but for those below the home directory, which is each
-    /// user's.</summary>
+    /// <summary>
+    /// Makes the paths of key and known_hosts files absolute. Paths that start with ~/ stay unchanged, because each user has a different
+    /// home directory.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string[]? Files(PSCmdlet cmdlet, string[]? paths) =>
         paths?.Select(path => path.StartsWith("~/", StringComparison.Ordinal) ? path : FilePaths.New(cmdlet, path)).ToArray();
 
-    /// <summary>Jump hosts: the one word none is an empty list.</summary>
+    /// <summary>Returns the jump hosts, or an empty list for the single value none.</summary>
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>
         hosts is [{ } only] && only.ToString().Equals("none", StringComparison.OrdinalIgnoreCase) ? [] : hosts;
 
-    /// <summary>What a command was given for all its hosts.</summary>
+    /// <summary>Returns the secrets that apply to all hosts of a command.</summary>
     public static SshSecrets Secrets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
         new(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase);
 
-    /// <summary>Opens connections, asks for passphrases and tells what it does.</summary>
+    /// <summary>Creates a connector that prompts for passphrases and logs through the pipeline.</summary>
     public static ISshConnector Connector(IPipeline pipeline, ISshConnector? hops)
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);
         return new RetryingSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
     }
 
-    /// <summary>The user of a credential, which a user name must not contradict.</summary>
+    /// <summary>Returns the user name to log in with. If both a user name and a credential are given, they must match.</summary>
     /// <exception cref="EtcdTopologyException"><c>SshCredentialContradiction</c>.</exception>
     public static string? UserName(string? userName, PSCredential? credential) =>
         credential is null ? userName

@@ -3,18 +3,22 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that takes members off their hosts. It looks first, says what that means for the quorum, and asks.</summary>
+/// <summary>
+/// The base class of cmdlets that uninstall members. They inspect the hosts, show the effect on the quorum, and prompt for confirmation.
+/// </summary>
 public abstract class UninstallCommand : ProcedureCommand
 {
-    /// <summary>Seconds etcd has to end once its manifest is gone.</summary>
+    /// <summary>
+    /// How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(90);
 
-    /// <summary>Goes on also where a running cluster stops answering by it that is to stay.</summary>
+    /// <summary>Continues even if the remaining members lose their quorum.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    // Certificates need no staging folder to be moved aside.
+    // Renaming the certificates on a host does not require a staging folder.
     private protected sealed override StagingUse Staging => StagingUse.IfPresent;
 
     private protected sealed override OperationSettings Limits => new()

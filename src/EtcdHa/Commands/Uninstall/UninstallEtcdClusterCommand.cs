@@ -5,24 +5,24 @@ using EtcdHa.Core.Features.Uninstall;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Takes a whole cluster off its hosts, each as Uninstall-EtcdMember does. Nothing is deleted.</summary>
+/// <summary>Uninstalls a whole cluster from its hosts without deleting its data.</summary>
 /// <remarks>
-/// <para>The cluster ends: clients lose it. Manifests, certificates, kubeadm configurations and data lie beside their places with a time
-/// stamp in UTC, so that a member can be put together again. Naming some members only is an error: Uninstall-EtcdMember takes those off and
-/// looks after the quorum. What was half built is taken apart as far as it is there; a second run says Unchanged. The staging folder stays:
-/// Remove-EtcdStaging.</para>
+/// <para>The cluster stops, and clients can no longer reach it. Manifests, certificates, kubeadm configurations and data are renamed with a
+/// UTC time stamp, so you can recover them. To uninstall only some members and protect the quorum, use Uninstall-EtcdMember.</para>
+/// <para>The cmdlet also cleans up a partial installation. A second run reports Unchanged. The staging folder is kept; use
+/// Remove-EtcdStaging to remove it.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
-/// <summary>End a cluster</summary>
+/// <summary>Uninstall a cluster</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Uninstall-EtcdCluster</code>
-/// <para>Asks once, then takes all apart at the same time.</para>
+/// <para>Prompts once, then uninstalls all members in parallel.</para>
 /// </example>
 /// <example>
-/// <summary>See what would be done</summary>
+/// <summary>Preview the changes</summary>
 /// <code>$topology | Uninstall-EtcdCluster -WhatIf</code>
-/// <para>Looks at the hosts and changes nothing.</para>
+/// <para>Inspects the hosts and changes nothing.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Uninstall, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
@@ -36,7 +36,7 @@ public sealed class UninstallEtcdClusterCommand : UninstallCommand
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Removing the cluster";
+    private protected override string Activity => "Uninstalling the cluster";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.UninstallCluster, members);
 

@@ -4,27 +4,28 @@ using EtcdHa.Core.Features.Upgrade;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Tells whether a running cluster can get another version of etcd, and by which versions. Changes nothing.</summary>
+/// <summary>Checks whether a cluster is ready for an etcd upgrade or downgrade, and shows the upgrade path.</summary>
 /// <remarks>
-/// <para>One row a gate: the versions on the way, the members' health, arguments that the new etcd has under another name or does not know,
-/// images, room on the disks, what is known against the version, and how long there is a way back. With an Error Update-EtcdCluster refuses
-/// to begin.</para>
+/// <para>The cmdlet returns one row for each check: the upgrade path, member health, renamed or removed arguments, images, free disk space,
+/// known problems of the target version, and how long a rollback is possible.</para>
+/// <para>If a check has the severity Error, Update-EtcdCluster refuses to start. This cmdlet changes nothing.</para>
+/// <para>See about_EtcdHa_UpgradeRollback.</para>
 /// </remarks>
 /// <example>
-/// <summary>See the way to a new minor</summary>
+/// <summary>Show the upgrade path to a new minor version</summary>
 /// <code>$topology | Test-EtcdUpgrade -EtcdVersion 3.6.11</code>
-/// <para>Names the patches that all members need first.</para>
+/// <para>Lists any patch releases that all members need first.</para>
 /// </example>
 /// <example>
-/// <summary>Is the etcd of a Kubernetes version within reach?</summary>
+/// <summary>Check an upgrade to the etcd of a Kubernetes version</summary>
 /// <code>$topology | Test-EtcdUpgrade -KubernetesVersion v1.36.3 -Quiet</code>
-/// <para>True when no gate is shut.</para>
+/// <para>Returns $true if no check found an error.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdUpgrade", DefaultParameterSetName = OfKubernetes)]
 [OutputType(typeof(EtcdUpdateCheck), typeof(bool))]
 public sealed class TestEtcdUpgradeCommand : ClusterCommand
 {
-    /// <summary>What a version, or an image tag that begins with one, looks like.</summary>
+    /// <summary>The pattern of a version, or of an image tag that starts with a version.</summary>
     internal const string VersionPattern = @"^v?\d+\.\d+\.\d+([._-][\w.-]*)?$";
 
     private const string OfKubernetes = "KubernetesVersion";
@@ -32,29 +33,30 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
 
     private bool _isOpen = true;
 
-    /// <summary>The version of etcd, such as 3.5.30; or the whole image tag, such as 3.5.30-0, taken literally.</summary>
+    /// <summary>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(VersionPattern)]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? EtcdVersion { get; set; }
 
-    /// <summary>The Kubernetes version whose etcd and manifest the members are to have. With -EtcdVersion only the manifest follows
-    /// it.</summary>
+    /// <summary>
+    /// The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>Lets the version be of the minor before, as -Downgrade of Update-EtcdCluster does.</summary>
+    /// <summary>Allows the previous minor version as the target, like Update-EtcdCluster -Downgrade.</summary>
     [Parameter]
     public SwitchParameter Downgrade { get; set; }
 
-    /// <summary>Gives one Boolean instead of rows.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if no check found an error.</summary>
     [Parameter]
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    private protected override string Activity => "Looking at the cluster";
+    private protected override string Activity => "Inspecting the cluster";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -7,44 +7,53 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gives a running cluster another version of etcd, member by member, while it goes on serving.</summary>
+/// <summary>Upgrades or downgrades etcd one member at a time, or rolls back an unfinished upgrade (rollback with -Undo).</summary>
 /// <remarks>
-/// <para>First the gates of Test-EtcdUpgrade: with an error there nothing is touched. Then every host pulls the images, and a snapshot goes
-/// into the staging folder and is verified; it holds every secret of the cluster. Members follow one after the other, the leader last,
-/// after it has handed over; the next one when the cluster has been healthy again for 5 s.</para>
-/// <para>A member whose new etcd does not come back gets its old manifest again, never old data, and the update pauses: no other member is
-/// touched. The same command goes on there, and Update-EtcdCluster -Undo goes back.</para>
-/// <para>etcd takes one minor at a time, and some only from a certain patch on. A longer way is gone version by version, each begun when
-/// all members have the one before. Arguments that have another name in the new etcd are renamed. Nothing else on the hosts changes: where
-/// more than etcd differs from the topology and the parameters, it is refused.</para>
-/// <para>On the way from etcd 3.5 to 3.6 each member's data is looked through, while it is stopped, for what clients of etcd 2 left: etcd
-/// 3.6 would not start with it. Between etcd 3.4 and 3.5 no users may have to log in.</para>
-/// <para>With -Downgrade the version may be of the minor before, from etcd 3.6 on: after the snapshot etcd makes its data fit for it, and
-/// then members follow one after the other. Until the last one has it, Update-EtcdCluster -Undo takes that back.</para>
-/// <para>With -HoldLast one member keeps its version. As long as it does, Update-EtcdCluster -Undo can go back. The topology's file and the staging
-/// folder follow; the result has the new topology.</para>
+/// <para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the images on every host
+/// and saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster.</para>
+/// <para>The cluster stays available during the upgrade. Each member restarts after the cluster has been healthy for 5 seconds. The leader
+/// is last and transfers its leadership first.</para>
+/// <para>If a member does not start with the new version, its old manifest is restored and the upgrade stops. Its data is never replaced
+/// with older data, and the remaining members are not changed. Run the same command to resume, or Update-EtcdCluster -Undo to roll
+/// back.</para>
+/// <para>etcd upgrades one minor version at a time, and some upgrades require a minimum patch release. The cmdlet installs each
+/// intermediate version on all members before it continues. It also updates arguments that the new version has renamed.</para>
+/// <para>Nothing else on the hosts changes. If the hosts differ from the topology in other ways, the upgrade is refused.</para>
+/// <para>For an upgrade from 3.5 to 3.6, each member's data is checked for leftover v2 data while the member is stopped, because etcd 3.6
+/// does not start with such data. For an upgrade from 3.4 to 3.5, etcd user authentication must be disabled.</para>
+/// <para>With -Downgrade, you can go from etcd 3.6 or later to the previous minor version. After the snapshot, etcd converts its data, and
+/// the members are then downgraded one at a time. Until the last member is downgraded, you can roll back with -Undo.</para>
+/// <para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</para>
+/// <para>The topology file and the staging folder are updated, and the result contains the new topology.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdRun for each version.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_UpgradeRollback.</para>
 /// </remarks>
 /// <example>
-/// <summary>A new patch</summary>
+/// <summary>Upgrade to a new patch release</summary>
 /// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology</code>
-/// <para>Asks once, and ends when all members run it. What follows must know the new version: so the new topology is kept.</para>
+/// <para>Prompts once and finishes when all members run the new version. Keep the returned topology, because later commands need the new
+/// version.</para>
 /// </example>
 /// <example>
-/// <summary>A new minor, with time to think it over</summary>
+/// <summary>Upgrade to a new minor version and keep the option to roll back</summary>
 /// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.6.11 -HoldLast).Topology</code>
-/// <para>One member stays old. Run it again without -HoldLast to end the update, or Update-EtcdCluster -Undo to go back.</para>
+/// <para>One member keeps the old version. Run the command again without -HoldLast to finish the upgrade.</para>
 /// </example>
 /// <example>
-/// <summary>Back to the minor before</summary>
+/// <summary>Roll back an unfinished upgrade</summary>
+/// <code>$topology | Update-EtcdCluster -Undo</code>
+/// <para>Returns the upgraded members to the previous version. At least one member must still run that version.</para>
+/// </example>
+/// <example>
+/// <summary>Downgrade to the previous minor version</summary>
 /// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade).Topology</code>
-/// <para>All members run etcd 3.6, and get 3.5 with the data they have.</para>
+/// <para>Downgrades all members from etcd 3.6 to 3.5 and keeps their data.</para>
 /// </example>
 /// <example>
-/// <summary>Before a cluster gets another Kubernetes version</summary>
+/// <summary>Preview the upgrade for a new Kubernetes version</summary>
 /// <code>$topology | Update-EtcdCluster -KubernetesVersion v1.36.3 -WhatIf</code>
-/// <para>Tells the way to the etcd and the manifest that kubeadm has for it, and changes nothing.</para>
+/// <para>Shows the upgrade path to the etcd version and manifest that kubeadm uses for that Kubernetes version. Nothing is changed.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfKubernetes)]
@@ -54,22 +63,23 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     private const string OfKubernetes = "KubernetesVersion";
     private const string OfEtcd = "EtcdVersion";
 
-    /// <summary>The version of etcd, such as 3.5.30; or the whole image tag, such as 3.5.30-0, taken literally.</summary>
+    /// <summary>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(TestEtcdUpgradeCommand.VersionPattern)]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? EtcdVersion { get; set; }
 
-    /// <summary>The Kubernetes version whose etcd and manifest the members are to have. With -EtcdVersion only the manifest follows
-    /// it.</summary>
+    /// <summary>
+    /// The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>Lets the version be of the minor before: etcd 3.6 and newer make their data fit for it first.</summary>
+    /// <summary>Allows a downgrade to the previous minor version. Requires etcd 3.6 or later, which converts its data first.</summary>
     [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
     public SwitchParameter Downgrade { get; set; }
 
-    /// <summary>Leaves the last member as it is, until the next call.</summary>
+    /// <summary>Keeps the last member on its current version until you run the command again, so that a rollback stays possible.</summary>
     [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
     public SwitchParameter HoldLast { get; set; }
 
@@ -79,15 +89,23 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     [Parameter(Mandatory = true, ParameterSetName = nameof(Undo))]
     public SwitchParameter Undo { get; set; }
 
-    /// <summary>Seconds a kubelet has to come up after its restart.</summary>
+    /// <summary>
+    /// How long to wait for a kubelet to start after its restart. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 600)]
     public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Seconds the running cluster has to allow each restart, and to serve again after it.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such
+    /// as 90s or 5m, or a number of seconds.
+    /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>Goes on also where the running cluster stops answering by it, such as one of a single member.</summary>
+    /// <summary>
+    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
+    /// problems to clear.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 

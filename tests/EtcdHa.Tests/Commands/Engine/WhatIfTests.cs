@@ -12,10 +12,10 @@ public sealed class WhatIfTests : CommandTest
     public static TheoryData<string, string, string> LocalSteps => new()
     {
         { "$topology | New-EtcdKubeadmConfig", "infra1", "Write kubeadmcfg.yaml" },
-        { "$topology | New-EtcdCertificateAuthority", "etcd-staging", "Make the etcd certificate authority" },
-        { "$topology | New-EtcdCertificateSet", "infra1", "Make the member's certificates" },
-        { "$topology | New-EtcdCertificateSet -Reissue", "infra1", "Make the member's certificates" },
-        { "$topology | New-EtcdCertificateRequest", "infra1", "Make the member's keys and certificate requests" },
+        { "$topology | New-EtcdCertificateAuthority", "etcd-staging", "Create the etcd certificate authority" },
+        { "$topology | New-EtcdCertificateSet", "infra1", "Create the member's certificates" },
+        { "$topology | New-EtcdCertificateSet -Reissue", "infra1", "Create the member's certificates" },
+        { "$topology | New-EtcdCertificateRequest", "infra1", "Create the member's keys and certificate requests" },
         { "$topology | Import-EtcdCertificate -Path ./other/infra1/pki/etcd/server.crt", "infra1", "Import the member's certificates" },
         { "$topology | Export-EtcdTopology ./etcd.yaml", "etcd.yaml", "Write the topology" },
         { "$topology | Export-EtcdReport -Path ./report.html -Format Both", "report.json", "Write the report" },
@@ -26,7 +26,7 @@ public sealed class WhatIfTests : CommandTest
         { "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key", "etcd-staging", "Import the certificate authority" },
         { "Protect-EtcdSnapshot ./other/pki/etcd/ca.crt -CertificatePath ./other/pki/etcd/ca.crt", "ca.crt.cms", "Encrypt the snapshot" },
         { "Unprotect-EtcdSnapshot ./other/pki/etcd/ca.crt -KeyPath ./other/pki/etcd/ca.key", "ca.crt.db", "Decrypt the snapshot" },
-        { "Remove-EtcdBackup ./other -KeepLast 1", ".old.cluster.part", "Remove what an interrupted backup left" },
+        { "Remove-EtcdBackup ./other -KeepLast 1", ".old.cluster.part", "Remove the files of an interrupted backup" },
         { "Remove-EtcdStaging ./other", "other", "Remove all private keys" },
         { "Remove-EtcdStaging ./other -KeepCaKey", "other", "Remove the members' private keys" },
         { "Remove-EtcdStaging ./other -All", "other", "Remove configurations, certificates, private keys and safety snapshots" },
@@ -94,7 +94,7 @@ public sealed class WhatIfTests : CommandTest
         Run("Remove-EtcdStaging ./etcd-staging");
         string question = Assert.Single(Session.Host.Questions);
         Assert.Contains(Folder["etcd-staging"], question, StringComparison.Ordinal);
-        Assert.Contains("with the CA's", question, StringComparison.Ordinal);
+        Assert.Contains("including the CA key", question, StringComparison.Ordinal);
         Assert.False(File.Exists(Folder["etcd-staging/pki/etcd/ca.key"]));
     }
 

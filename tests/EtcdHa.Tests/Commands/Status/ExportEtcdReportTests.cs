@@ -20,7 +20,7 @@ public sealed class ExportEtcdReportTests : CommandTest
         Assert.Null(result.Terminating);
         Assert.Empty(result.Output);
         Assert.Equal(["infra0", "infra1", "infra2"], result.Errors.Select(e => e.ErrorDetails.Message.Split(':')[0]).Order());
-        Assert.Contains("health is not asked", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("health check was skipped", Assert.Single(result.Warnings), StringComparison.Ordinal);
         using var report = JsonDocument.Parse(File.ReadAllText(Folder["report.json"]));
         JsonElement root = report.RootElement;
         Assert.Equal(JsonValueKind.Null, root.GetProperty("summary").GetProperty("healthy").ValueKind);

@@ -30,7 +30,7 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
             result.Errors.Where(error => error.FullyQualifiedErrorId.StartsWith("SshHostUnreachable,", StringComparison.Ordinal))
                 .Select(error => error.Exception.Message.Split(' ')[0])
                 .Order(StringComparer.Ordinal));
-        Assert.Contains(result.Verbose, text => text.StartsWith("infra1: asking ada@127.0.0.1:2", StringComparison.Ordinal));
+        Assert.Contains(result.Verbose, text => text.StartsWith("infra1: querying ada@127.0.0.1:2", StringComparison.Ordinal));
     }
 
     [Fact]
