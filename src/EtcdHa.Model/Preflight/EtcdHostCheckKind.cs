@@ -86,4 +86,7 @@ public enum EtcdHostCheckKind
 
     /// <summary>Other files in the manifest folder: the kubelet runs every one.</summary>
     ManifestFolder,
+
+    /// <summary>Not a check: one row that stands for all checks that passed on a host. Its value is their number.</summary>
+    Summary,
 }

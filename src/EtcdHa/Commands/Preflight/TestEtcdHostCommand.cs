@@ -37,7 +37,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Measure the disks</summary>
-/// <code>$topology | Test-EtcdHost | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
+/// <code>$topology | Test-EtcdHost -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
 /// $($_.Value.TotalMilliseconds) ms" }</code>
 /// <para>The 99th percentile of small synced writes in each data directory's file system.</para>
 /// </example>
@@ -65,6 +65,10 @@ public sealed class TestEtcdHostCommand : SshCommand
     /// <summary>How many hosts are looked at at the same time; the hosts of one cluster are always looked at together.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+
+    /// <summary>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</summary>
+    [Parameter(ParameterSetName = Rows)]
+    public SwitchParameter Detailed { get; set; }
 
     /// <summary>Gives one Boolean instead of rows: true when no check of any host found an error.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
@@ -97,7 +101,7 @@ public sealed class TestEtcdHostCommand : SshCommand
                     cluster, connector, options, output, token);
                 if (!Quiet)
                 {
-                    output.WriteAll(rows);
+                    output.WriteAll(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
                 }
 
                 if (rows.All(r => r.Severity != EtcdCheckSeverity.Error))

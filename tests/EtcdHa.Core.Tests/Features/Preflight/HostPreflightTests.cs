@@ -28,7 +28,7 @@ public sealed class HostPreflightTests : PreflightTest
         Assert.DoesNotContain(rows, r => r.Finding.Contains("does not tell", StringComparison.Ordinal));
         Assert.Equal(
             Enum.GetValues<EtcdHostCheckKind>().Except(
-                [EtcdHostCheckKind.Reachability, EtcdHostCheckKind.KubeletVersion, EtcdHostCheckKind.CgroupDriver, EtcdHostCheckKind.SandboxImage]),
+                [EtcdHostCheckKind.Reachability, EtcdHostCheckKind.KubeletVersion, EtcdHostCheckKind.CgroupDriver, EtcdHostCheckKind.SandboxImage, EtcdHostCheckKind.Summary]),
             rows.Select(r => r.Check).Distinct().Order());
         Assert.All(rows, r => Assert.Equal((TestHost.HostName, "infra0"), (r.HostName, r.Member.Name)));
         Assert.Equal(rows.Select(r => r.Severity).OrderDescending(), rows.Select(r => r.Severity));

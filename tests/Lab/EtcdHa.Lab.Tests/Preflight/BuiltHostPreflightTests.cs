@@ -60,5 +60,5 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     private static string[] WithoutDirectoryTimes(IEnumerable<string> fingerprints)
         => [.. fingerprints.SelectMany(f => f.Split('\n')).Select(l => l.Split(' ')).Select(f => f is [_, "d", ..] ? string.Join(' ', f[..4]) : string.Join(' ', f))];
 
-    private EtcdHostCheck[] Check() => [.. Run<EtcdHostCheck>("$topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency")];
+    private EtcdHostCheck[] Check() => [.. Run<EtcdHostCheck>("$topology | Test-EtcdHost -Detailed -StagingPath $staging -SkipDiskLatency")];
 }

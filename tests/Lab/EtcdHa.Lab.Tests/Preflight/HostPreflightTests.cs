@@ -182,7 +182,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     private EtcdHostCheck[] Check(string parameters = "-SkipDiskLatency")
-        => [.. _session.Run($"$topology | Test-EtcdHost -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdHostCheck>()];
+        => [.. _session.Run($"$topology | Test-EtcdHost -Detailed -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdHostCheck>()];
 
     // What is made on one host is an error there, and nowhere else.
     private EtcdHostCheck OnlyError(EtcdHostCheckKind check)

@@ -1,0 +1,29 @@
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>Orders and shortens the results of the preflight checks, so that an operator sees the problems first.</summary>
+internal static class PreflightSummary
+{
+    /// <summary>Sorts the checks of one cluster by severity, the errors first. Checks of equal severity keep their order.</summary>
+    public static IReadOnlyList<EtcdHostCheck> Detailed(IEnumerable<EtcdHostCheck> checks)
+        => [.. checks.OrderByDescending(check => check.Severity)];
+
+    /// <summary>Like <see cref="Detailed"/>, but replaces the passed checks of each host with one row.</summary>
+    public static IReadOnlyList<EtcdHostCheck> Of(IReadOnlyList<EtcdHostCheck> checks) =>
+    [
+        .. Detailed(checks.Where(check => check.Severity != EtcdCheckSeverity.Passed)),
+        .. checks.Where(check => check.Severity == EtcdCheckSeverity.Passed).GroupBy(check => check.Member.Name)
+            .Select(passed => Summary(passed.First(), passed.Count())),
+    ];
+
+    private static EtcdHostCheck Summary(EtcdHostCheck first, int count) => new()
+    {
+        Topology = first.Topology,
+        Member = first.Member,
+        StagingPath = first.StagingPath,
+        HostName = first.HostName,
+        Check = EtcdHostCheckKind.Summary,
+        Severity = EtcdCheckSeverity.Passed,
+        Finding = count == 1 ? "1 check passed" : $"{count} checks passed",
+        Value = count,
+    };
+}
