@@ -3,6 +3,12 @@ namespace EtcdHa;
 /// <summary>One way to bring a cluster back, and what it loses.</summary>
 public sealed record EtcdRecoveryOption
 {
+    /// <summary>The position in the list of options, starting at 1. Null for a source that cannot be used.</summary>
+    public int? Number { get; init; }
+
+    /// <summary>What to do, as an instruction. Empty for a source that cannot be used.</summary>
+    public string Description { get; init; } = "";
+
     /// <summary>The whole topology.</summary>
     public required EtcdTopology Topology { get; init; }
 

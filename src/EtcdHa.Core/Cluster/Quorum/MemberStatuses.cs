@@ -80,7 +80,7 @@ internal static class MemberStatuses
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
             Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
-            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host),
+            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host, view.Quorum.HasQuorum == true),
         };
     }
 
@@ -130,10 +130,14 @@ internal static class MemberStatuses
         return log.Length == 0 ? why : $"{why} (etcd's log: {log})";
     }
 
-    private static string RemedyOf(EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host) => state switch
+    private static string RemedyOf(
+        EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, bool hasQuorum) => state switch
     {
         EtcdMemberState.Serving => "",
-        EtcdMemberState.Unknown => "Make its client port or its host reachable from here.",
+        EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
+            + (hasQuorum ? $"permanently, run Repair-EtcdMember -Member {name} -Address <new host>."
+                : "permanently, run Get-EtcdRecoveryOption."),
+        EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
         EtcdMemberState.Stopped => $"Start-EtcdMember -Member {name} starts it.",
         EtcdMemberState.Learning => $"Repair-EtcdMember -Member {name} gives it its vote once it has caught up.",
         EtcdMemberState.NotStarted or EtcdMemberState.FailsToJoin

@@ -22,7 +22,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
         Site[] targets = await Task.WhenAll(context.Topology.Members.Select(m => ObserveHostAsync(m, now, cancellationToken)));
         if (now.HasQuorum == true)
         {
-            return [.. targets.Where(s => s.Service != EtcdMemberService.Serving).Select(s => s.CanStart ? Start([s]) : Repair(s))];
+            return Numbered([.. targets.Where(s => s.Service != EtcdMemberService.Serving).SelectMany(WithQuorum)]);
         }
 
         // Whoever cannot be asked may have all its data.
@@ -30,14 +30,20 @@ internal sealed class RecoveryOptions(ClusterContext context)
         bool mayServe = able.Length > context.Topology.Members.Count / 2;
         ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
         IEnumerable<EtcdRecoveryOption> survivors = targets.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
-        return
+        return Numbered(
         [
             .. mayServe ? [Start(able)] : Array.Empty<EtcdRecoveryOption>(),
             .. NewestFirst([.. survivors, .. files[EtcdRecoveryWay.RestoreFromSnapshot]]),
             .. targets.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Nothing),
             .. files[EtcdRecoveryWay.None],
-        ];
+        ]);
     }
+
+    private static EtcdRecoveryOption[] Numbered(EtcdRecoveryOption[] options)
+        => [.. options.Select((option, index) => option.Way == EtcdRecoveryWay.None ? option : option with { Number = index + 1 })];
+
+    private EtcdRecoveryOption[] WithQuorum(Site target)
+        => target.IsUnreachable ? [Start([target]), Replace(target)] : [target.CanStart ? Start([target]) : Repair(target)];
 
     // By what is in the data, never by a file's time. The revision counts first: term and index begin anew with each restore.
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
@@ -71,6 +77,9 @@ internal sealed class RecoveryOptions(ClusterContext context)
     {
         Topology = context.Topology,
         Way = EtcdRecoveryWay.Start,
+        Description = targets.Where(s => s.IsUnreachable).Select(s => s.Member.Name).ToArray() is { Length: > 0 } unreachable
+            ? $"Start the {(unreachable.Length == 1 ? "host" : "hosts")} of {string.Join(", ", unreachable)}, or fix the network."
+            : $"Start etcd on {string.Join(", ", targets.Select(s => s.Member.Name))} with the existing data.",
         Source = string.Join(", ", targets.Select(s => s.Member.Name)),
         Has = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(context.Topology)}")),
         Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
@@ -78,12 +87,22 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private EtcdRecoveryOption Repair(Site target) => Of(target, EtcdRecoveryWay.Repair) with
     {
+        Description = $"Remove {target.Member.Name} from the cluster and add it again. It copies the data from the other members.",
         Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name}",
+    };
+
+    private EtcdRecoveryOption Replace(Site target) => Of(target, EtcdRecoveryWay.Repair) with
+    {
+        Description = $"If the host of {target.Member.Name} is gone permanently, replace it with a new host.",
+        Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name} -Address <new host>",
     };
 
     private EtcdRecoveryOption FromMember(Site target) => Of(target, EtcdRecoveryWay.RestoreFromMember) with
     {
-        Loses = target.Position is null ? "perhaps all: its database cannot be read" : "what the others had and it had not",
+        Description = $"Restore the cluster from the data of {target.Member.Name}.",
+        Loses = target.Position is null
+            ? "Possibly all data, because the database cannot be read"
+            : $"Writes that had not reached {target.Member.Name}",
         Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{context.Topology}'",
     };
 
@@ -93,9 +112,10 @@ internal sealed class RecoveryOptions(ClusterContext context)
         {
             Topology = context.Topology,
             Way = EtcdRecoveryWay.RestoreFromSnapshot,
+            Description = $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}.",
             Source = snapshot.Path,
             Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
-            Loses = "what was written since",
+            Loses = "Writes made since the snapshot",
             Revision = DataPosition.Of(snapshot).Revision,
             Index = snapshot.ConsistentIndex,
             Term = snapshot.Term,
@@ -121,7 +141,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
     };
 
     private static string Between(long? revision, long? newest)
-        => revision is null ? "" : $", after revision {revision}" + (newest > revision ? $" and up to {newest} at least" : "");
+        => revision is null ? "" : $", after revision {revision}" + (newest > revision ? $" and up to at least {newest}" : "");
 
     private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
@@ -136,8 +156,10 @@ internal sealed class RecoveryOptions(ClusterContext context)
         /// <summary>Its host is away, or nothing runs on it though its data is there.</summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdMemberService.NotServing);
 
+        public bool IsUnreachable => Data is null && Obstacle is null;
+
         public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
-            : Data is null ? $"its host does not answer ({Reason})"
+            : Data is null ? $"the host does not answer ({Reason})"
             : DataOwnership.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
             : "no data";
     }
