@@ -1,13 +1,12 @@
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>A cluster as it was found, and the run that made it so: what <see cref="ReportJson"/> and <see cref="ReportHtml"/> write. It
-/// holds no secret: of private keys the hash of the file alone, of environment variables the names, of arguments that are passwords
-/// nothing. The keys of the JSON are these properties in this order, every key is always there, and <c>etcd-report.schema.json</c>
-/// describes each.</summary>
+/// <summary>The content of a report, which <see cref="ReportJson"/> and <see cref="ReportHtml"/> write.</summary>
+/// <remarks>A report contains no secrets: only the hashes of key files, the names of environment variables, and no passwords from
+/// arguments. The JSON always has all these properties, in this order. <c>etcd-report.schema.json</c> describes them.</remarks>
 internal sealed record ClusterReport
 {
-    /// <summary>The second number grows when keys are added, the first when one is removed or means something else.</summary>
-    public const string CurrentVersion = "1.3";
+    /// <summary>The minor version increases when keys are added. The major version increases when a key is removed or changes.</summary>
+    public const string CurrentVersion = "1.4";
 
     public string SchemaVersion { get; } = CurrentVersion;
     public required ReportOrigin Origin { get; init; }
@@ -18,6 +17,9 @@ internal sealed record ClusterReport
     public required ReportRun? Run { get; init; }
     public required IReadOnlyList<ReportCertificate> Certificates { get; init; }
     public required IReadOnlyList<ReportFile> Files { get; init; }
+    public required IReadOnlyList<string> Advisories { get; init; }
+    public required ReportBackups Backups { get; init; }
+    public required IReadOnlyList<ReportControlPlaneHost> ControlPlane { get; init; }
 }
 
 internal sealed record ReportOrigin(DateTimeOffset CreatedAt, string User, string Workstation, string ModuleVersion);
@@ -39,7 +41,7 @@ internal sealed record ReportSummary
 
 internal sealed record ReportExpiry(DateTimeOffset NotAfter, int Days, string Certificate, string Member);
 
-/// <summary>Worst first: findings are sorted by it.</summary>
+/// <summary>Findings are sorted in this order, so the most severe value comes first.</summary>
 internal enum ReportSeverity
 {
     Problem,

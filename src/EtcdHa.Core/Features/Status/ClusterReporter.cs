@@ -1,18 +1,22 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Makes reports: looks at every host, asks every endpoint, and compares with the topology. Changes nothing.</summary>
+/// <summary>Creates a report: inspects the hosts, queries the endpoints, and compares with the topology. Changes nothing.</summary>
 internal sealed class ClusterReporter(ClusterContext context)
 {
     /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
     public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
 
-    /// <param name="askHealth">Asks the endpoints; null: they are not asked.</param>
+    /// <summary>The backups on the workstation. Backups of other clusters are ignored.</summary>
+    public IReadOnlyList<EtcdBackup> Backups { get; init; } = [];
+
+    /// <param name="askHealth">Queries the endpoints. Null to skip the health check.</param>
     public async Task<ClusterReport> MakeAsync(
         PlanRequest request,
         EtcdRun? run,
@@ -24,12 +28,16 @@ internal sealed class ClusterReporter(ClusterContext context)
         Task<IReadOnlyList<EtcdEndpointHealth>>? asking = askHealth?.Invoke(cancellationToken);
         IReadOnlyList<ReportedHost> seen = await ObserveAsync(request, cancellationToken);
         (EtcdPlan? pending, string? problem) = await CompareAsync(request, seen, cancellationToken);
+        EtcdBackupSchedule? schedule = request.Topology.BackupSchedule is null
+            ? null : await BackupSchedule.ObserveAsync(request.Topology, context.Hosts, context.Clock, cancellationToken);
         IReadOnlyList<EtcdEndpointHealth> rows = asking is null ? [] : await asking;
         return ReportBuilder.Build(
             new ReportMaterial(request.Topology, seen, rows, origin with { CreatedAt = context.Clock.GetUtcNow() })
             {
                 HealthProblem = healthProblem,
                 ControlPlane = ControlPlane,
+                Backups = Backups,
+                BackupSchedule = schedule,
                 Pending = pending,
                 PendingProblem = problem,
                 Run = run,
@@ -49,7 +57,7 @@ internal sealed class ClusterReporter(ClusterContext context)
         };
         await context.With(noted).ForEachHostAsync(request.Topology.Members, async (member, token) =>
         {
-            context.Events.Progress(member, "Looking");
+            context.Events.Progress(member, "Inspecting the host");
             HostSession session = await context.Hosts.OpenAsync(member, token);
             MemberTarget target = request.Target(member, session);
             seen[member.Name] = await HostInspector.ObserveAsync(session, target, target.Expected(), context.Clock.GetUtcNow(), token);
@@ -57,18 +65,18 @@ internal sealed class ClusterReporter(ClusterContext context)
         return [.. request.Topology.Members.Select(m => seen[m.Name])];
     }
 
-    // A plan needs what the staging folder holds: without it, everything would be seen as still to be made.
+    // Without the certificates of the staging folder, the plan would list every file as a pending change.
     private async Task<(EtcdPlan? Plan, string? Problem)> CompareAsync(
         PlanRequest request, IReadOnlyList<ReportedHost> seen, CancellationToken cancellationToken)
     {
         if (!new StagingFolder(request.StagingPath).HasCertificates)
         {
-            return (null, "there is no staging folder with the cluster's certificates to compare with");
+            return (null, "the staging folder has no certificates to compare with");
         }
 
         if (seen.Any(h => h.Host.Problem is not null))
         {
-            return (null, "not every host could be looked at");
+            return (null, "not all hosts could be inspected");
         }
 
         var failures = new ConcurrentQueue<string>();

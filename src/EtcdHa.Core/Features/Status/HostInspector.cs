@@ -7,11 +7,11 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Looks at a member's host for a report: its system, kubelet, runtime and image, the files of the page's lists and the
-/// certificates in them. Changes nothing.</summary>
+/// <summary>Inspects a member's host for a report: the operating system, kubelet, runtime, image, certificates, and the files that the
+/// kubeadm guide lists. Changes nothing.</summary>
 internal static class HostInspector
 {
-    /// <summary>Looks in one round trip, and in a second one at the image. Private keys stay on the host.</summary>
+    /// <summary>Needs two round trips; the second reads the image digest. Private keys stay on the host.</summary>
     public static async Task<ReportedHost> ObserveAsync(
         HostSession session, MemberTarget target, ExpectedFiles expected, DateTimeOffset now, CancellationToken cancellationToken)
     {
@@ -22,7 +22,7 @@ internal static class HostInspector
         HostAnswer answer = await session.QueryAsync(
             [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
-        // The flags of a member's first start are no drift.
+        // Bootstrap flags from the member's first start do not count as drift.
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
         pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
         return new ReportedHost(
@@ -35,10 +35,10 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // The folders around the manifest and the drop-in are of any owner and mode.
+    // The parent folders of the manifest and the drop-in can have any owner and mode.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
-    // What the files should say depends on the kubelet; on a host without a fit one they cannot be right.
+    // The desired content depends on the kubelet version. Without a supported kubelet, the unit is reported as invalid.
     private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
     {
         try

@@ -1,8 +1,9 @@
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Makes a report of what was found. Pure: the time and the workstation come with the origin.</summary>
+/// <summary>Builds a report from the collected facts. Pure: the origin supplies the time and the workstation.</summary>
 internal static class ReportBuilder
 {
     public static ClusterReport Build(ReportMaterial material)
@@ -20,10 +21,21 @@ internal static class ReportBuilder
             Run = material.Run is null ? null : new(material.Run),
             Certificates = [.. material.Hosts.SelectMany(h => h.Certificates)],
             Files = [.. material.Hosts.SelectMany(h => h.Files)],
+            Advisories = [.. Versions(material).SelectMany(EtcdAdvisories.AllOf)],
+            Backups = new(material.BackupSchedule, material.Backups.Where(b => b.ClusterId is { } id && id == ClusterId(material))),
+            ControlPlane = [.. material.ControlPlane.Select(host => new ReportControlPlaneHost(host))],
 
-            // Made of all the rest.
+            // The summary is computed from the other properties.
             Summary = null!,
         };
         return report with { Summary = ReportSummarizer.Of(report, material) };
     }
+
+    // The image in the manifest gives the version of a member that does not answer.
+    private static IEnumerable<Version> Versions(ReportMaterial material) => material.Health.Select(row => row.Version)
+        .Concat(material.Hosts.Select(host => host.Host.Image)).OfType<string>()
+        .Select(EtcdImage.VersionIn).OfType<Version>().Distinct().Order();
+
+    private static string? ClusterId(ReportMaterial material) => material.Health.Select(row => row.ClusterId).OfType<string>()
+        .FirstOrDefault() ?? (EtcdIds.AreKnown(material.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(material.Topology)) : null);
 }

@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The cluster as wanted: what its members have in common.</summary>
+/// <summary>The desired settings that all members share.</summary>
 internal sealed class ReportCluster(EtcdTopology topology)
 {
     public string Name { get; } = topology.ToString();
@@ -12,7 +12,7 @@ internal sealed class ReportCluster(EtcdTopology topology)
     public string Image { get; } = EtcdImage.For(topology);
     public string InitialCluster { get; } = topology.InitialCluster();
 
-    // It tells clusters apart and opens nothing, so it is no secret.
+    // The token is not a secret: it distinguishes clusters and grants no access.
     public string? InitialClusterToken { get; } = topology.InitialClusterToken;
     public string? FoundingClusterId { get; } = EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
     public int Quorum { get; } = (topology.Members.Count / 2) + 1;
@@ -24,6 +24,6 @@ internal sealed class ReportCluster(EtcdTopology topology)
     public double HealthCheckTimeoutSeconds { get; } = topology.HealthCheckTimeout.TotalSeconds;
     public IReadOnlyList<string> ExtraArguments { get; } = [.. topology.ExtraArgs.Select(ReportSecrets.Argument)];
 
-    // Names only: the values may be secret.
+    // Only the names are included, because the values can be secret.
     public IReadOnlyList<string> ExtraEnvironment { get; } = [.. topology.ExtraEnvs.Select(e => e.Name)];
 }

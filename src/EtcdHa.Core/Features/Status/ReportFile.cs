@@ -2,7 +2,7 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>A certificate as it lies on a host.</summary>
+/// <summary>A certificate that was found on a host.</summary>
 internal sealed record ReportCertificate
 {
     public required string Member { get; init; }
@@ -33,7 +33,7 @@ internal sealed record ReportCertificate
     };
 }
 
-/// <summary>A file or directory as it was found on a host.</summary>
+/// <summary>A file or directory that was inspected on a host.</summary>
 internal sealed record ReportFile
 {
     public required string Member { get; init; }

@@ -2,10 +2,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Where a report is written on the workstation.</summary>
+/// <summary>The output files of a report.</summary>
 internal sealed class ReportFiles
 {
-    /// <summary>Name of the JSON Schema that is written beside a report in JSON.</summary>
+    /// <summary>The name of the JSON Schema file, which is written next to a JSON report.</summary>
     public const string SchemaFileName = "etcd-report.schema.json";
 
     private const string HtmlExtension = ".html";
@@ -14,9 +14,9 @@ internal sealed class ReportFiles
     private readonly string? _html;
     private readonly string? _json;
 
-    /// <summary>Decides the files; nothing is touched.</summary>
-    /// <param name="path">The file, absolute. For <see cref="EtcdReportFormat.Both"/> its extension, if it is that of either form, is
-    /// replaced by each.</param>
+    /// <summary>Chooses the file names. Does not access the disk.</summary>
+    /// <param name="path">An absolute path. For <see cref="EtcdReportFormat.Both"/>, an .html or .json extension is removed, and both
+    /// extensions are added.</param>
     public ReportFiles(string path, EtcdReportFormat format)
     {
         bool isJson = path.EndsWith(JsonExtension, StringComparison.OrdinalIgnoreCase);
@@ -30,10 +30,10 @@ internal sealed class ReportFiles
         };
     }
 
-    /// <summary>The files, absolute; without the schema.</summary>
+    /// <summary>The absolute paths of the report files, without the schema.</summary>
     public IReadOnlyList<string> Paths => [.. new[] { _html, _json }.OfType<string>()];
 
-    /// <summary>Refuses to replace a report: what is seen now is another one, so that one that is there always differs.</summary>
+    /// <summary>Fails if a file exists. The content is not compared, because a new report always differs from an old one.</summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>.</exception>
     public void RequireFree()
     {
@@ -43,7 +43,7 @@ internal sealed class ReportFiles
         }
     }
 
-    /// <summary>Writes the report, each file whole or not at all.</summary>
+    /// <summary>Writes the report, replacing each file atomically.</summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
     public void Write(ClusterReport report, bool withSchema)
     {

@@ -2,19 +2,20 @@ using EtcdHa.Core.Features.Status.Html;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Writes a report as one HTML page that needs nothing else: no script, no font, no picture, no style from elsewhere, and a policy
-/// in it that forbids them. It is made for paper (A4 or Letter) as much as for the screen.</summary>
+/// <summary>Writes a report as a self-contained HTML page, for the screen and for printing on A4 or Letter. Its content security policy
+/// forbids scripts and external resources.</summary>
 internal static class ReportHtml
 {
     private static readonly Markup Style = new(ReportResource.Read("report.css"));
 
-    /// <summary>The text, with LF.</summary>
+    /// <summary>The page, with LF line endings.</summary>
     public static string Write(ClusterReport report)
     {
         Markup[] sections =
         [
-            SummarySection.Write(report), ClusterSection.Write(report), MembersSection.Write(report), PlanSection.Write(report),
-            CertificatesSection.Write(report), FilesSection.Write(report), AboutSection.Write(report),
+            SummarySection.Write(report), MembersSection.Write(report), BackupsSection.Write(report), PlanSection.Write(report),
+            CertificatesSection.Write(report), ControlPlaneSection.Write(report), ClusterSection.Write(report),
+            FilesSection.Write(report), AboutSection.Write(report),
         ];
         return Markup.Of($"""
             <!DOCTYPE html>

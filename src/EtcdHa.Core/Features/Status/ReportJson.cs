@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Writes a report as JSON: the same report gives the same bytes. Form and meaning are in <see cref="Schema"/>.</summary>
+/// <summary>Writes a report as JSON. The output is deterministic, and <see cref="Schema"/> describes it.</summary>
 internal static class ReportJson
 {
     private const string SchemaResource = "etcd-report.schema.json";
@@ -15,10 +15,10 @@ internal static class ReportJson
         Converters = { new JsonStringEnumConverter(), new UtcSeconds() },
     };
 
-    /// <summary>The JSON Schema of the form.</summary>
+    /// <summary>The JSON Schema of a report.</summary>
     public static string Schema { get; } = ReportResource.Read(SchemaResource);
 
-    /// <summary>The text, with LF and a last line end. What HTML gives a meaning is escaped, so that it can stand in a page.</summary>
+    /// <summary>The JSON, with LF line endings and a final newline. HTML characters are escaped, so a page can embed it.</summary>
     public static string Write<T>(T report) => JsonSerializer.Serialize(report, Options).ReplaceLineEndings("\n") + "\n";
 
     private sealed class UtcSeconds : JsonConverter<DateTimeOffset>

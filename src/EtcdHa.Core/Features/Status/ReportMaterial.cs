@@ -3,18 +3,24 @@ namespace EtcdHa.Core.Features.Status;
 internal sealed record ReportMaterial(
     EtcdTopology Topology, IReadOnlyList<ReportedHost> Hosts, IReadOnlyList<EtcdEndpointHealth> Health, ReportOrigin Origin)
 {
-    /// <summary>Why the endpoints were not asked; null when they were.</summary>
+    /// <summary>Why the endpoints were not queried. Null if they were queried.</summary>
     public string? HealthProblem { get; init; }
 
     /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
     public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
 
-    /// <summary>What is still to be done, as a plan made now says; null when none could be made.</summary>
+    /// <summary>The state of the backup schedule. Null if the topology has no schedule.</summary>
+    public EtcdBackupSchedule? BackupSchedule { get; init; }
+
+    /// <summary>The backups on the workstation. Backups of other clusters are ignored.</summary>
+    public IReadOnlyList<EtcdBackup> Backups { get; init; } = [];
+
+    /// <summary>The plan of the pending changes. Null if no plan could be created.</summary>
     public EtcdPlan? Pending { get; init; }
 
-    /// <summary>Why none could be made; null when one was.</summary>
+    /// <summary>Why no plan could be created. Null if there is a plan.</summary>
     public string? PendingProblem { get; init; }
 
-    /// <summary>The run the report is evidence of; null: none.</summary>
+    /// <summary>The run that the report documents, if any.</summary>
     public EtcdRun? Run { get; init; }
 }

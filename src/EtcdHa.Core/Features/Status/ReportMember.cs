@@ -14,7 +14,7 @@ internal sealed class ReportMember(EtcdMemberIdentity identity, ReportHost host,
     public ReportHealth? Health { get; } = health is null ? null : new(health);
 }
 
-/// <summary>A member's host as it was found. What the host did not tell is null.</summary>
+/// <summary>The facts about a member's host. A fact that the host did not report is null.</summary>
 internal sealed record ReportHost
 {
     public required string? SshTarget { get; init; }

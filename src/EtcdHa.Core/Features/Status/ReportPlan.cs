@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>A plan with what became of its steps. Differences of texts are left out, as a text may hold what is secret.</summary>
-/// <param name="results">The results of a run of it; empty: it was not run.</param>
+/// <summary>A plan and the outcomes of its steps. Diffs are omitted, because they can contain secrets.</summary>
+/// <param name="results">The results of the steps. Empty if the plan was not run.</param>
 internal sealed class ReportPlan(EtcdPlan plan, IReadOnlyList<EtcdPlanStepResult> results)
 {
     public DateTimeOffset CreatedAt { get; } = plan.CreatedAt;
@@ -27,7 +27,7 @@ internal sealed class ReportStep(EtcdPlanStep step, EtcdPlanStepResult? result)
     public bool RestartsEtcd { get; } = step.RestartsEtcd;
     public ReportState? Before { get; } = step.Before is null ? null : new(step.Before);
 
-    // The hash of what was made in the run is that of what was placed.
+    // The plan has no hash for a file that is generated during the run, so the result's hash is used.
     public ReportState After { get; } = new(step.After with { Sha256 = result?.Sha256 ?? step.After.Sha256 });
     public string? Outcome { get; } = result?.Outcome.ToString();
     public string? Error { get; } = ReportText.NullIfEmpty(result?.Error);

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The script that tells a report what a host is: its name and system, the image its etcd manifest names, the container runtime's
-/// version as crictl tells it, the programs for images. It changes nothing, and of the manifest only the image leaves the host.</summary>
+/// <summary>Queries a host's name, operating system, etcd image and container runtime version. The script changes nothing, and returns
+/// only the image name from the manifest.</summary>
 internal static class ReportQuery
 {
     private static readonly string Script = KubeletFacts.AnswerFunction + $$"""
@@ -19,7 +19,7 @@ internal static class ReportQuery
         printf 'about-runtime|%s\n' "$(answer crictl version | sed -n 's/^RuntimeVersion:[[:space:]]*//p' || :)"
         """;
 
-    /// <summary>Asks for the host, without the image's digest, which takes a second look.</summary>
+    /// <summary>The query. It does not include the image digest, which needs a second round trip.</summary>
     public static HostQuery<ReportHost> Query { get; } = new(Script, Read)
     {
         Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")],
@@ -43,9 +43,9 @@ internal static class ReportQuery
         };
     }
 
-    // crictl tells one runtime's version and not by which socket, so it counts only where there is one.
-    private static string[] Runtimes(IReadOnlyList<ObservedRuntime> found, string? told)
-        => [.. found.Select(r => $"{r.Runtime} {r.Version?.ToString() ?? (found.Count == 1 ? told : null)}".TrimEnd())];
+    // crictl does not report which runtime it queried, so its version is used only if the host has one runtime.
+    private static string[] Runtimes(IReadOnlyList<ObservedRuntime> found, string? crictlVersion)
+        => [.. found.Select(r => $"{r.Runtime} {r.Version?.ToString() ?? (found.Count == 1 ? crictlVersion : null)}".TrimEnd())];
 
     private static string? Value(RemoteAnswer answer, string name) => answer.Value(name) is { Length: > 0 } value ? value : null;
 }

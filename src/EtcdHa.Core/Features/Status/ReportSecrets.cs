@@ -2,15 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Leaves out of a report what a topology's free texts may hold and nobody else shall read.</summary>
+/// <summary>Redacts secrets in the free-text settings of a topology.</summary>
 internal static partial class ReportSecrets
 {
-    private const string LeftOut = "(left out)";
+    private const string Redacted = "(redacted)";
 
-    /// <summary>An extra argument of etcd: <c>name=value</c>, but no password, neither as a value nor in a URL.</summary>
+    /// <summary>An extra argument as <c>name=value</c>. Passwords are redacted, also inside a URL.</summary>
     public static string Argument(EtcdNameValue argument) => argument.Name + "=" + (SecretName().IsMatch(argument.Name)
-        ? LeftOut
-        : UserInformation().Replace(argument.Value, "://" + LeftOut + "@"));
+        ? Redacted
+        : UserInformation().Replace(argument.Value, "://" + Redacted + "@"));
 
     [GeneratedRegex("passw|secret|credential", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SecretName();

@@ -3,10 +3,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Finds in a report what is to be read first.</summary>
+/// <summary>Computes the summary of a report: the key figures and the findings.</summary>
 internal static class ReportSummarizer
 {
-    // kubeadm's leaves live for a year; a month is enough to renew them in a maintenance window.
+    // kubeadm's leaf certificates are valid for a year. A month is enough time to schedule a renewal.
     internal const int FewDays = 30;
 
     public static ReportSummary Of(ClusterReport report, ReportMaterial material)
@@ -31,7 +31,7 @@ internal static class ReportSummarizer
         };
     }
 
-    /// <summary>Whole days until a certificate ends; negative when it has ended.</summary>
+    /// <summary>The number of full days until a certificate expires. Negative if it has expired.</summary>
     internal static int DaysLeft(ReportCertificate certificate, ReportOrigin origin) => DaysLeft(certificate.NotAfter, origin);
 
     private static int DaysLeft(DateTimeOffset notAfter, ReportOrigin origin) => (int)Math.Floor((notAfter - origin.CreatedAt).TotalDays);
@@ -50,12 +50,12 @@ internal static class ReportSummarizer
     {
         if (material.HealthProblem is { } notAsked)
         {
-            yield return new(ReportSeverity.Warning, null, $"the health was not asked: {notAsked}");
+            yield return new(ReportSeverity.Warning, null, $"health was not checked: {notAsked}");
         }
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
         {
-            yield return new(ReportSeverity.Problem, null, $"the run ended {run.Outcome}: {run.Reason}");
+            yield return new(ReportSeverity.Problem, null, $"the outcome of the run is {run.Outcome}: {run.Reason}");
         }
 
         if (material.Pending is { IsEmpty: false } pending)
@@ -63,11 +63,21 @@ internal static class ReportSummarizer
             yield return new(ReportSeverity.Warning, null, $"the hosts differ from the topology. {pending.Summary}");
         }
 
+        if (material.BackupSchedule is { State: not EtcdBackupScheduleState.Ok } schedule)
+        {
+            yield return new(ReportSeverity.Problem, null, $"the state of the backup schedule is {schedule.State}: {schedule.Reason}");
+        }
+
+        if (report.Backups.Files is [{ Verified: false } newest, ..])
+        {
+            yield return new(ReportSeverity.Warning, null, $"the newest backup is not verified: {newest.Path}");
+        }
+
         foreach (ReportMember member in report.Members)
         {
             if (member.Host.Problem is { } problem)
             {
-                yield return new(ReportSeverity.Problem, member.Name, $"the host could not be looked at: {problem}");
+                yield return new(ReportSeverity.Problem, member.Name, $"the host could not be inspected: {problem}");
             }
             else if (member.Host.KubeletState is { } state and not "active (running)")
             {
@@ -87,7 +97,7 @@ internal static class ReportSummarizer
 
             if (member.Host.Image is { } image && image != report.Cluster.Image)
             {
-                yield return new(ReportSeverity.Warning, member.Name, $"the manifest names {image}, the topology {report.Cluster.Image}");
+                yield return new(ReportSeverity.Warning, member.Name, $"the manifest uses {image} instead of {report.Cluster.Image}");
             }
         }
 
@@ -111,24 +121,25 @@ internal static class ReportSummarizer
             (string what, string day) = ($"the certificate {certificate.Name}", ReportText.Day(certificate.NotAfter));
             if (days < 0)
             {
-                yield return new(ReportSeverity.Problem, certificate.Member, $"{what} ended {day}");
+                yield return new(ReportSeverity.Problem, certificate.Member, $"{what} expired on {day}");
             }
             else if (days < FewDays)
             {
-                yield return new(ReportSeverity.Warning, certificate.Member, $"{what} ends {day}, in {ReportText.Counted(days, "day")}");
+                string left = ReportText.Counted(days, "day");
+                yield return new(ReportSeverity.Warning, certificate.Member, $"{what} expires on {day}, in {left}");
             }
         }
     }
 
-    // What should be the same on all hosts, and is not.
+    // Reports values that should be the same on all hosts but differ.
     private static IEnumerable<ReportFinding> Differences(ClusterReport report)
     {
         (string What, IEnumerable<(string Member, string? Value)> Values)[] shared =
         [
-            ("etcd's version", report.Members.Select(m => (m.Name, m.Health?.Version))),
-            ("the kubelet's version", report.Members.Select(m => (m.Name, m.Host.KubeletVersion))),
-            ("the image's digest", report.Members.Select(m => (m.Name, m.Host.ImageDigest))),
-            ("the cluster's ID", report.Members.Select(m => (m.Name, m.Health?.ClusterId))),
+            ("the etcd version", report.Members.Select(m => (m.Name, m.Health?.Version))),
+            ("the kubelet version", report.Members.Select(m => (m.Name, m.Host.KubeletVersion))),
+            ("the image digest", report.Members.Select(m => (m.Name, m.Host.ImageDigest))),
+            ("the cluster ID", report.Members.Select(m => (m.Name, m.Health?.ClusterId))),
             ("the CA",
                 report.Certificates.Where(c => c.Name == KubeadmCertificates.CaName).Select(c => (c.Member, (string?)c.Sha256))),
         ];
@@ -137,8 +148,8 @@ internal static class ReportSummarizer
             var groups = values.Where(v => v.Value is not null).GroupBy(v => v.Value).ToList();
             if (groups.Count > 1)
             {
-                string told = string.Join("; ", groups.Select(g => $"{g.Key} on {string.Join(", ", g.Select(v => v.Member))}"));
-                yield return new(ReportSeverity.Warning, null, $"{what} is not the same on all hosts: {told}");
+                string list = string.Join("; ", groups.Select(g => $"{g.Key} on {string.Join(", ", g.Select(v => v.Member))}"));
+                yield return new(ReportSeverity.Warning, null, $"{what} differs between hosts: {list}");
             }
         }
     }

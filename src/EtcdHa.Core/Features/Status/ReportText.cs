@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Values of a report as text, whatever the culture.</summary>
+/// <summary>Formats the values of a report, independently of the culture.</summary>
 internal static class ReportText
 {
-    /// <summary>UTC to the second, <c>2026-11-26T10:44:41Z</c>.</summary>
+    /// <summary>A UTC time for JSON, <c>2026-11-26T10:44:41Z</c>.</summary>
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>UTC to the second for people, <c>2026-11-26 10:44:41</c>.</summary>
+    /// <summary>A UTC time for display, <c>2026-11-26 10:44:41</c>.</summary>
     public static string Moment(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 
-    /// <summary>The day in UTC, <c>2026-11-26</c>.</summary>
+    /// <summary>A UTC date, <c>2026-11-26</c>.</summary>
     public static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     /// <summary><c>12.3 ms</c>, <c>4.56 s</c>, <c>2 min 5 s</c>.</summary>
@@ -23,7 +23,7 @@ internal static class ReportText
         _ => string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(seconds / 60):0} min {Math.Floor(seconds % 60):0} s"),
     };
 
-    /// <summary><c>8760 h</c>, and how many years or days that is.</summary>
+    /// <summary><c>8760 h</c>, followed by the equivalent in years or days.</summary>
     public static string Hours(double hours) => hours switch
     {
         >= 2 * 8760 => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h ({hours / 8760:0.#} years)"),
@@ -35,7 +35,7 @@ internal static class ReportText
     public static string Counted(int count, string noun)
         => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count is 1 or -1 ? "" : "s")}");
 
-    /// <summary>To a tenth of a millisecond.</summary>
+    /// <summary>Seconds, rounded to a tenth of a millisecond.</summary>
     public static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 4);
 
     public static string? NullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;

@@ -1,6 +1,7 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
@@ -49,6 +50,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
     private readonly List<EtcdRun?> _runs = [];
+    private readonly List<EtcdBackup> _backups = [];
 
     private (string? Ca, string? Certificate, string? Key) _client;
     private string _path = "";
@@ -66,6 +68,10 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// <summary>The form: Html, Json or Both. Auto: by the file's name, Json for .json, else Html.</summary>
     [Parameter]
     public EtcdReportFormat Format { get; set; } = EtcdReportFormat.Auto;
+
+    /// <summary>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</summary>
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    public string[] BackupPath { get; set; } = [];
 
     /// <summary>Writes no schema beside JSON.</summary>
     [Parameter]
@@ -106,6 +112,10 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
             _client = (Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath));
         });
+        foreach (string path in BackupPath)
+        {
+            this.Attempt(path, () => _backups.AddRange(FilePaths.Existing(this, path, literal: false).SelectMany(BackupFiles.FindIn)));
+        }
     }
 
     private protected override void Collect() => _runs.Add(Run?.Details.OfType<EtcdRun>().LastOrDefault());
@@ -139,6 +149,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         var reporter = new ClusterReporter(cluster.Context)
         {
             ControlPlane = await cluster.CheckControlPlaneAsync(cancellationToken),
+            Backups = _backups,
         };
         ClusterReport report = await reporter.MakeAsync(
             request,
@@ -148,6 +159,14 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             Origin,
             cancellationToken);
         files.Write(report, withSchema: !NoSchema);
+
+        // After the error of an unreachable host, the operator could otherwise assume that the export failed.
+        if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
+        {
+            cluster.Pipeline.WriteWarning(
+                $"The report was written to {string.Join(" and ", files.Paths)}. It lists {ReportText.Counted(problems, "problem")}.");
+        }
+
         foreach (string path in files.Paths)
         {
             cluster.Pipeline.WriteVerbose($"{path}: written");
@@ -171,7 +190,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         catch (EtcdCertificateException e) when (_client is (null, null, null) && e.Id == EtcdError.ClientCertificateMissing)
         {
             problem = e.Message;
-            cluster.Pipeline.WriteWarning($"The health is not asked: {e.Message}");
+            cluster.Pipeline.WriteWarning($"The report does not include a health check: {e.Message}");
             return null;
         }
     }

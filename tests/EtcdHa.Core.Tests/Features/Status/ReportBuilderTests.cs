@@ -39,8 +39,8 @@ public sealed class ReportBuilderTests
     }
 
     [Theory]
-    [InlineData(-1, nameof(ReportSeverity.Problem), "the certificate etcd/server ended 2026-11-25")]
-    [InlineData(29.9, nameof(ReportSeverity.Warning), "the certificate etcd/server ends 2026-12-26, in 29 days")]
+    [InlineData(-1, nameof(ReportSeverity.Problem), "the certificate etcd/server expired on 2026-11-25")]
+    [InlineData(29.9, nameof(ReportSeverity.Warning), "the certificate etcd/server expires on 2026-12-26, in 29 days")]
     public void A_certificate_that_ends_soon_is_a_warning_and_one_that_ended_a_problem(double days, string severity, string text)
     {
         ClusterReport report = SampleReport.Of(SampleReport.Topology, host: host => host with
@@ -65,8 +65,8 @@ public sealed class ReportBuilderTests
             [
                 "Problem infra2: the kubelet is activating (auto-restart)",
                 "Problem infra2: /etc/kubernetes/pki/etcd/ca.key: unexpected: the CA's key must not be on this host",
-                "Warning infra2: the manifest names registry.k8s.io/etcd:3.5.30-0, the topology registry.k8s.io/etcd:3.6.8-0",
-                "Warning : the kubelet's version is not the same on all hosts: v1.36.3 on infra0, infra1; v1.35.0 on infra2",
+                "Warning infra2: the manifest uses registry.k8s.io/etcd:3.5.30-0 instead of registry.k8s.io/etcd:3.6.8-0",
+                "Warning : the kubelet version differs between hosts: v1.36.3 on infra0, infra1; v1.35.0 on infra2",
             ],
             report.Summary.Findings.Select(f => $"{f.Severity} {f.Member}: {f.Text}"));
     }
@@ -82,9 +82,9 @@ public sealed class ReportBuilderTests
         });
 
         Assert.Equal(
-            ["quota-backend-bytes=8589934592", "discovery-password=(left out)", "discovery-proxy=http://(left out)@proxy.example:3128/x"], report.Cluster.ExtraArguments);
+            ["quota-backend-bytes=8589934592", "discovery-password=(redacted)", "discovery-proxy=http://(redacted)@proxy.example:3128/x"], report.Cluster.ExtraArguments);
         Assert.Equal(["HTTPS_PROXY", "ETCD_ROOT_PASSWORD"], report.Cluster.ExtraEnvironment);
-        Assert.All(report.Members, m => Assert.Equal(("discovery-password=(left out)", "OWN"), (m.ExtraArguments[0], m.ExtraEnvironment[0])));
+        Assert.All(report.Members, m => Assert.Equal(("discovery-password=(redacted)", "OWN"), (m.ExtraArguments[0], m.ExtraEnvironment[0])));
         Assert.Contains("infra1: discovery-password=", ReportHtml.Write(report), StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", ReportJson.Write(report) + ReportHtml.Write(report), StringComparison.Ordinal);
     }
@@ -124,7 +124,7 @@ public sealed class ReportBuilderTests
         Assert.Equal("the disk is full", report.Plan.Steps[2].Error);
         Assert.Equal((new string('7', 64), new string('8', 64)), (report.Plan.Steps[1].Before!.Sha256, report.Plan.Steps[1].After.Sha256));
         Assert.Equal(("Partial", "infra1: the disk is full", 40d), (report.Run!.Outcome, report.Run.Reason, report.Run.DurationSeconds!.Value));
-        Assert.Contains(report.Summary.Findings, f => f is { Severity: ReportSeverity.Problem, Text: "the run ended Partial: infra1: the disk is full" });
+        Assert.Contains(report.Summary.Findings, f => f is { Severity: ReportSeverity.Problem, Text: "the outcome of the run is Partial: infra1: the disk is full" });
         Assert.DoesNotContain("hunter2", ReportJson.Write(report) + ReportHtml.Write(report), StringComparison.Ordinal);
     }
 }

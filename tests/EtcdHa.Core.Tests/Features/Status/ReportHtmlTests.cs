@@ -23,19 +23,24 @@ public sealed partial class ReportHtmlTests
             [
                 "text",
                 "What needs attention",
-                "Topology",
                 "Health",
-                "  Member | Health | Role | etcd | Raft term | Raft index | Database | Answered in",
-                "Identities",
-                "  Member | URLs | Member ID | At founding | Cluster ID",
+                "  Member | Health | Role | etcd | Raft term | Raft index | Database | Latency",
+                "Member IDs and URLs",
+                "  Member | URLs | Member ID | Joined | Cluster ID",
                 "Hosts",
-                "  Member | Host | kubelet | Container runtime | Image of the manifest, and its digest on the host",
+                "  Member | Host | kubelet | Container runtime | Image and digest",
+                "Backups",
+                "  Member | Schedule | Last backup | Next run",
+                "  Backup file | Time | Revision | Size | State",
                 "Plan and run",
-                "  # | Where | Step | Why | From, to | Result",
+                "  # | Member | Step | Reason | Before and after | Result",
                 "Certificates",
-                "  Certificate | Subject and names | Serial number | Valid from | Valid until",
+                "  Certificate | Subject and SANs | Serial number | Valid from | Valid until",
+                "Control plane certificates",
+                "  Certificate | Subject | Serial number | Valid until | State",
+                "Topology",
                 "Files",
-                "  text | Path or unit | Owner | Mode | SHA-256 of the content | State",
+                "  text | Path or unit | Owner | Mode | SHA-256 | State",
                 "About this report",
             ],
             outline);
@@ -97,11 +102,11 @@ public sealed partial class ReportHtmlTests
     {
         string text = Spaces().Replace(Body(SampleReport.Nothing()).Value, " ");
 
-        Assert.Contains("Not asked", text, StringComparison.Ordinal);
-        Assert.Contains("the health was not asked: no client certificate", text, StringComparison.Ordinal);
-        Assert.Contains("the host could not be looked at: no route", text, StringComparison.Ordinal);
-        Assert.Contains("Certificates None was seen.", text, StringComparison.Ordinal);
-        Assert.Contains("Files None was seen.", text, StringComparison.Ordinal);
+        Assert.Contains("Not checked", text, StringComparison.Ordinal);
+        Assert.Contains("health was not checked: no client certificate", text, StringComparison.Ordinal);
+        Assert.Contains("the host could not be inspected: no route", text, StringComparison.Ordinal);
+        Assert.Contains("Certificates No certificates were found.", text, StringComparison.Ordinal);
+        Assert.Contains("Files No files were inspected.", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -119,6 +124,31 @@ public sealed partial class ReportHtmlTests
     {
         XElement section = Section(SampleReport.Right(), "certificates");
         Assert.Single(section.Descendants("tr"), row => row.Value.Contains("CN=etcd-ca", StringComparison.Ordinal) && row.Value.Contains("on infra0, infra1, infra2", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("3.6.8", true)]
+    [InlineData("3.6.14", false)]
+    public void An_advisory_needs_attention(string version, bool hasAdvisory)
+    {
+        string image = $"registry.k8s.io/etcd:{version}-0";
+        ClusterReport report = SampleReport.Of(
+            SampleReport.Topology with { ImageTag = version + "-0" }, h => h with { Version = version }, h => h with { Host = h.Host with { Image = image } });
+        string summary = Section(report, "summary").Value;
+
+        Assert.Equal(hasAdvisory, summary.Contains("GHSA-6vch-q96h-7gc3", StringComparison.Ordinal));
+        Assert.Equal(!hasAdvisory, summary.Contains("Nothing needs attention", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_report_has_the_backups_of_this_cluster_and_the_control_plane_certificates()
+    {
+        ClusterReport report = SampleReport.WithProblems();
+        File.WriteAllText("/tmp/out-report.html", ReportHtml.Write(report)); // TEMP
+
+        Assert.Equal(["/backups/production-6.db", "/backups/production-30.db"], Section(report, "backups").Descendants("code").Select(c => c.Value));
+        Assert.Contains(report.Summary.Findings, finding => finding.Text.Contains("Stale", StringComparison.Ordinal));
+        Assert.Matches("(?s)apiserver-etcd-client.crt.*2026-12-02.*Expiring.*10.0.0.11.*not checked", Section(report, "control-plane").Value);
     }
 
     private static XDocument Page(ClusterReport report)

@@ -10,6 +10,7 @@ public sealed class ReportJsonTests
     {
         { "all known", FilledReport.With("text") },
         { "all right", SampleReport.Right() },
+        { "problems", SampleReport.WithProblems() },
         { "nothing known", SampleReport.Nothing() },
     };
 
@@ -68,6 +69,6 @@ public sealed class ReportJsonTests
         Assert.Equal(ulong.MaxValue, health.GetProperty("raftIndex").GetUInt64());
         Assert.Equal(0.0123, health.GetProperty("tookSeconds").GetDouble());
         Assert.Equal("2026-11-26T10:44:41Z", json.RootElement.GetProperty("origin").GetProperty("createdAt").GetString());
-        Assert.Equal("1.3", json.RootElement.GetProperty("schemaVersion").GetString());
+        Assert.Equal("1.4", json.RootElement.GetProperty("schemaVersion").GetString());
     }
 }

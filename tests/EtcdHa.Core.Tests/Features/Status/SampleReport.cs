@@ -35,6 +35,40 @@ internal static class SampleReport
             PendingProblem = "not every host could be looked at",
         });
 
+    /// <summary>A cluster with an unreachable member, a stale backup schedule, backups, and two control plane hosts.</summary>
+    public static ClusterReport WithProblems() => Of(
+        Topology,
+        health: h => h.Member!.Name != "infra2" ? h with { RaftIndex = 1234 }
+            : new() { Endpoint = h.Endpoint, Member = h.Member, Healthy = false, Took = TimeSpan.FromSeconds(10), Error = "context deadline exceeded (connecting to 10.0.0.8:2379)" },
+        host: h => h.Host.HostName == "infra2" ? ReportedHost.NotSeen(h.Host.SshTarget, "ubuntu@10.0.0.8: no route to host") : h,
+        material: m => m with
+        {
+            Pending = null,
+            PendingProblem = "not all hosts could be inspected",
+            Backups = [Backup("cdf818194e3a8c32", 30), Backup("cdf818194e3a8c32", 6), Backup("0123456789abcdef", 1)],
+            BackupSchedule = new()
+            {
+                Topology = Topology,
+                Time = Now,
+                Hosts = [.. Topology.Members.Select(member => new EtcdBackupScheduleHost(member, EtcdBackupScheduleState.Ok, "") { Interval = TimeSpan.FromHours(6), LastBackup = Now.AddDays(-2), NextRun = Now.AddHours(1) })],
+            },
+            ControlPlane =
+            [
+                new("ubuntu@10.0.0.10", [new() { Topology = Topology, Source = EtcdCertificateSource.ControlPlane, Name = "apiserver-etcd-client", Path = "/etc/kubernetes/pki/apiserver-etcd-client.crt", Subject = "CN=kube-apiserver-etcd-client", SerialNumber = "1f2e3d4c5b6a7988", NotAfter = Now.AddDays(6), Findings = [new(EtcdCertificateState.Expiring, "expires in 6 days")] }]),
+                new("ubuntu@10.0.0.11", [], "no answer within 30 s"),
+            ],
+        });
+
+    public static EtcdBackup Backup(string clusterId, int hoursAgo) => new()
+    {
+        Path = $"/backups/production-{hoursAgo}.db",
+        Cluster = "production",
+        ClusterId = clusterId,
+        Time = Now.AddHours(-hoursAgo),
+        Source = "infra0",
+        Snapshot = new() { Path = "", Length = 20480, Sha256 = "", Revision = 4711 },
+    };
+
     /// <summary>A plan of some steps.</summary>
     public static EtcdPlan Plan(EtcdTopology topology, params EtcdPlanStep[] steps) => new()
     {

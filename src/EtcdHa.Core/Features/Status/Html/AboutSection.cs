@@ -2,14 +2,13 @@ using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>What a reader has to know of the report itself.</summary>
+/// <summary>Explains what the report contains and omits.</summary>
 internal static class AboutSection
 {
     public static Markup Write(ClusterReport report) => Section(
         "about",
         "About this report",
-        Note("It holds no secret: of private keys and of every other file the SHA-256 of the content, which tells nothing of a key; of "
-            + "extra environment variables the names alone; no value of an argument that is a password. The initial-cluster-token tells "
-            + "clusters apart and opens nothing."),
-        Note($"The same report as JSON has the form etcd-report.schema.json, version {report.SchemaVersion}."));
+        Note("This report contains no secrets. It shows only the SHA-256 hashes of private keys and other files, and only the names of "
+            + "environment variables. Passwords in arguments are redacted. The initial cluster token is not a secret."),
+        Note($"The JSON format of this report is described by etcd-report.schema.json, version {report.SchemaVersion}."));
 }

@@ -5,23 +5,23 @@ namespace EtcdHa.Core.Features.Status.Html;
 
 internal static class CertificatesSection
 {
-    private static readonly string[] Heads = ["Certificate", "Subject and names", "Serial number", "Valid from", "Valid until"];
+    private static readonly string[] Heads = ["Certificate", "Subject and SANs", "Serial number", "Valid from", "Valid until"];
 
     public static Markup Write(ClusterReport report)
     {
         if (report.Certificates.Count == 0)
         {
-            return Section("certificates", "Certificates", Note("None was seen."));
+            return Section("certificates", "Certificates", Note("No certificates were found."));
         }
 
-        // One CA on every host is one row; several are as many, and that is the finding of a page's reader.
+        // Hosts that have the same CA share one row, so a second row shows at once that the CAs differ.
         var cas = report.Certificates.Where(IsCa).GroupBy(c => c.Sha256).ToList();
         IEnumerable<Markup> shared =
             cas.Select(g => Certificate(g.First(), "on " + string.Join(", ", g.Select(c => c.Member)), report));
         return Section(
             "certificates",
             "Certificates",
-            Note("As they lie on the hosts. Fingerprints are in the JSON form."),
+            Note("These certificates were read from the etcd hosts. The JSON report includes their fingerprints."),
             Table(
                 "certificates",
                 Heads,
@@ -35,7 +35,7 @@ internal static class CertificatesSection
     private static Markup Certificate(ReportCertificate certificate, string where, ClusterReport report)
     {
         int days = ReportSummarizer.DaysLeft(certificate, report.Origin);
-        Markup left = days < 0 ? State(Tone.Bad, "over")
+        Markup left = days < 0 ? State(Tone.Bad, "expired")
             : days < ReportSummarizer.FewDays ? State(Tone.Doubtful, "in " + ReportText.Counted(days, "day"))
             : Small("in " + ReportText.Counted(days, "day"));
         return Row(

@@ -7,25 +7,25 @@ internal static class ClusterSection
     public static Markup Write(ClusterReport report)
     {
         ReportCluster cluster = report.Cluster;
-        string spare = ReportText.Counted(report.Members.Count - cluster.Quorum, "member");
+        string spare = ReportText.Counted(report.Members.Count - cluster.Quorum, "failure");
         (string leaves, string ca) =
             (ReportText.Hours(cluster.CertificateValidityHours), ReportText.Hours(cluster.CaCertificateValidityHours));
         return Section(
             "topology",
             "Topology",
             Pairs(
-                ("Kubernetes", Text($"{cluster.KubernetesVersion}, kubeadm API {cluster.KubeadmApiVersion ?? "not chosen"}")),
+                ("Kubernetes", Text($"{cluster.KubernetesVersion}, kubeadm API {cluster.KubeadmApiVersion ?? "not set"}")),
                 ("Image", Code(cluster.Image)),
                 ("Members", Markup.Join(new Markup("<br/>"), cluster.InitialCluster.Split(',').Select(Code))),
-                ("Quorum", Text($"{cluster.Quorum} of {report.Members.Count}; a whole cluster survives the loss of {spare}")),
-                ("Cluster ID at founding", Code(cluster.FoundingClusterId)),
+                ("Quorum", Text($"{cluster.Quorum} of {report.Members.Count}; a healthy cluster tolerates {spare}")),
+                ("Cluster ID at bootstrap", Code(cluster.FoundingClusterId)),
                 ("Initial cluster token",
                     cluster.InitialClusterToken is null ? Text("none (etcd's default)") : Code(cluster.InitialClusterToken)),
                 ("Directories", Lines(
                     Markup.Of($"{Code(cluster.DataDirectory)} data"),
                     Markup.Of($"{Code(cluster.CertificatesDirectory)} certificates"))),
-                ("Certificates", Text($"{cluster.KeyAlgorithm}; leaves {leaves}, CA {ca}")),
-                ("Startup", Text($"etcd may take {ReportText.Duration(cluster.HealthCheckTimeoutSeconds)} to become healthy")),
+                ("Certificates", Text($"{cluster.KeyAlgorithm}; leaf certificates are valid for {leaves}, the CA for {ca}")),
+                ("Startup timeout", Text(ReportText.Duration(cluster.HealthCheckTimeoutSeconds))),
                 ("Extra arguments", Several(cluster.ExtraArguments, report, member => member.ExtraArguments)),
                 ("Extra environment", Several(cluster.ExtraEnvironment, report, member => member.ExtraEnvironment))));
     }

@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Status.Html;
 
 internal static class Elements
 {
-    /// <summary>What stands for a value that is not known.</summary>
+    /// <summary>The placeholder for an unknown value.</summary>
     public static Markup Unknown { get; } = new("<span class=\"unknown\">–</span>");
 
     public static Markup Section(string id, string heading, params Markup[] content)
@@ -12,12 +12,12 @@ internal static class Elements
 
     public static Markup Note(string text) => Of($"<p class=\"note\">{text}</p>\n");
 
-    /// <summary>A table. Its head stands again on every page of paper.</summary>
+    /// <summary>A table. Its header is repeated on every printed page.</summary>
     public static Markup Table(string kind, IEnumerable<string> heads, params Markup[] bodies) => Of(
         $"<table class=\"{kind}\">\n<thead>{HeadRow(heads)}</thead>\n{Join(bodies)}</table>\n");
 
-    /// <summary>A table with a name, which stands again on every page of paper with its head. Its first row has one cell, so that its
-    /// columns are told apart before it.</summary>
+    /// <summary>A table whose title and header are repeated on every printed page. The title row has only one cell, so a colgroup
+    /// defines the column widths.</summary>
     public static Markup NamedTable(string kind, string name, IReadOnlyCollection<string> heads, Markup body) => Of($"""
         <table class="{kind}">
         <colgroup>{Join(heads.Select(_ => new Markup("<col/>")))}</colgroup>
@@ -31,33 +31,33 @@ internal static class Elements
 
     public static Markup Body(IEnumerable<Markup> rows) => Of($"<tbody>\n{Join(rows)}</tbody>\n");
 
-    /// <summary>The rows of a table that belong together, below a heading of their own.</summary>
+    /// <summary>A group of table rows with a heading.</summary>
     public static Markup Group(int columns, Markup heading, IEnumerable<Markup> rows) => Of(
         $"<tbody>\n<tr class=\"group\"><th scope=\"rowgroup\" colspan=\"{columns}\">{heading}</th></tr>\n{Join(rows)}</tbody>\n");
 
-    /// <summary>A row whose first cell names it.</summary>
+    /// <summary>A row whose first cell is the row header.</summary>
     public static Markup Row(Markup name, params Markup[] cells) => Of(
         $"<tr><th scope=\"row\">{name}</th>{Join(cells.Select(c => Of($"<td>{c}</td>")))}</tr>\n");
 
     public static Markup Pairs(params (string Name, Markup Value)[] pairs) => Of(
         $"<table class=\"pairs\">\n<tbody>\n{Join(pairs.Select(p => Row(Text(p.Name), p.Value)))}</tbody>\n</table>\n");
 
-    /// <summary>A text; the sign for an unknown value when there is none.</summary>
+    /// <summary>Plain text, or the placeholder if the text is empty.</summary>
     public static Markup Text(string? text) => string.IsNullOrEmpty(text) ? Unknown : Of($"{text}");
 
-    /// <summary>Text that a machine reads: a path, an ID, a URL.</summary>
+    /// <summary>Monospaced text for a path, an ID or a URL.</summary>
     public static Markup Code(string? text) => string.IsNullOrEmpty(text) ? Unknown : Of($"<code>{text}</code>");
 
-    /// <summary>A hash, which may break in its middle.</summary>
+    /// <summary>A hash, which can wrap in the middle.</summary>
     public static Markup Hash(string? hash) => string.IsNullOrEmpty(hash) ? Unknown
         : Of($"<code class=\"hash\">{hash[..(hash.Length / 2)]}<wbr/>{hash[(hash.Length / 2)..]}</code>");
 
-    /// <summary>Lines one below the other; what is nothing is left out.</summary>
+    /// <summary>Joins lines with line breaks, and omits empty lines.</summary>
     public static Markup Lines(params Markup[] lines) => Join(new Markup("<br/>"), lines.Where(l => l.Html.Length > 0));
 
     public static Markup Small(string? text) => string.IsNullOrEmpty(text) ? Empty : Of($"<small>{text}</small>");
 
-    /// <summary>A state: a sign, a word and a colour, so that it can be read without the colour.</summary>
+    /// <summary>A colored state. It also has a symbol and a word, so that it does not depend on color.</summary>
     public static Markup State(Tone tone, string word) => Of($"<span class=\"state {Class(tone)}\">{Sign(tone)} {word}</span>");
 
     public static string Class(Tone tone) => tone switch

@@ -4,13 +4,13 @@ using System.Text;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>A piece of HTML. Made of a template whose literal parts are markup and whose holes are text: whatever goes into a hole is
-/// encoded, unless it is a piece itself. So nothing that a host or a file says can become markup.</summary>
+/// <summary>An HTML fragment, created from an interpolated string. Every interpolated value is encoded unless it is a fragment, so text
+/// from a host or a file cannot inject HTML.</summary>
 internal readonly record struct Markup(string Html)
 {
     public static Markup Empty { get; } = new("");
 
-    /// <param name="template">Markup with holes. A hole has no format: what needs one is formatted before.</param>
+    /// <param name="template">HTML with interpolated values. Format specifiers are not supported.</param>
     public static Markup Of(FormattableString template)
         => new(string.Format(CultureInfo.InvariantCulture, template.Format, [.. template.GetArguments().Select(Piece)]));
 
@@ -23,8 +23,7 @@ internal readonly record struct Markup(string Html)
     private static string Piece(object? value)
         => value is Markup piece ? piece.Html : Encode(Convert.ToString(value, CultureInfo.InvariantCulture));
 
-    // Control characters have no meaning in a page, and those that turn the direction of text can make it read as another one: they are
-    // shown by number.
+    // Control characters are invisible, and bidirectional overrides can disguise text. Both are shown as escape sequences.
     private static string Encode(string? text)
     {
         if (string.IsNullOrEmpty(text))

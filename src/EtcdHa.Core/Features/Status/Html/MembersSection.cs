@@ -4,27 +4,27 @@ using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>Health, identities and hosts of the members.</summary>
+/// <summary>The sections about the members: health, IDs and hosts.</summary>
 internal static class MembersSection
 {
     private static readonly string[] HealthHeads =
-        ["Member", "Health", "Role", "etcd", "Raft term", "Raft index", "Database", "Answered in"];
+        ["Member", "Health", "Role", "etcd", "Raft term", "Raft index", "Database", "Latency"];
 
     private static readonly string[] HostHeads =
-        ["Member", "Host", "kubelet", "Container runtime", "Image of the manifest, and its digest on the host"];
+        ["Member", "Host", "kubelet", "Container runtime", "Image and digest"];
 
     public static Markup Write(ClusterReport report) => Markup.Join(
     [
         Section(
             "health",
             "Health",
-            Note("Each endpoint was asked over mutual TLS for a linearizable read, its alarms and its status."),
+            Note("Each endpoint was checked over mutual TLS with a linearizable read, and queried for its alarms and status."),
             Table("health", HealthHeads, Body(report.Members.Select(Health)))),
         Section(
             "identities",
-            "Identities",
-            Note("A founding member's ID follows from its peer URL and the token; a member that was added later has another one."),
-            Table("identities", ["Member", "URLs", "Member ID", "At founding", "Cluster ID"], Body(report.Members.Select(Identity)))),
+            "Member IDs and URLs",
+            Note("An original member has the ID that it received at bootstrap. A member that was added or replaced later has a new ID."),
+            Table("identities", ["Member", "URLs", "Member ID", "Joined", "Cluster ID"], Body(report.Members.Select(Identity)))),
         Section("hosts", "Hosts", Table("hosts", HostHeads, Body(report.Members.Select(Host)))),
     ]);
 
@@ -32,11 +32,11 @@ internal static class MembersSection
     {
         if (member.Health is not { } health)
         {
-            return Row(Text(member.Name), State(Tone.Doubtful, "not asked"), Unknown, Unknown, Unknown, Unknown, Unknown, Unknown);
+            return Row(Text(member.Name), State(Tone.Doubtful, "not checked"), Unknown, Unknown, Unknown, Unknown, Unknown, Unknown);
         }
 
         Markup state = health.Healthy ? State(Tone.Good, "healthy")
-            : Lines(State(Tone.Bad, "not healthy"), Small(health.Error));
+            : Lines(State(Tone.Bad, "unhealthy"), Small(health.Error));
         return Row(
             Lines(Text(member.Name), Small(health.Endpoint), Small(health.From is null ? "" : "through " + health.From)),
             Lines([state, .. health.Alarms.Select(a => State(Tone.Bad, "alarm " + a))]),
@@ -55,15 +55,15 @@ internal static class MembersSection
 
     private static Markup Identity(ReportMember member)
     {
-        Markup founding = member.FoundingMemberId is not { } id ? Unknown
-            : member.Health?.MemberId is not { } running ? Code(id)
-            : running == id ? State(Tone.Good, "the same")
-            : Lines(State(Tone.Plain, "another"), Code(id));
+        Markup joined = member.FoundingMemberId is not { } id ? Unknown
+            : member.Health?.MemberId is not { } running ? Unknown
+            : running == id ? Text("at bootstrap")
+            : Text("later");
         return Row(
             Lines(Text(member.Name), Small(member.Address)),
             Lines(Code(member.ClientUrl), Code(member.PeerUrl), Code(member.MetricsUrl)),
             Code(member.Health?.MemberId),
-            founding,
+            joined,
             Code(member.Health?.ClusterId));
     }
 
@@ -71,13 +71,13 @@ internal static class MembersSection
     {
         ReportHost host = member.Host;
         return host.Problem is { } problem
-            ? Row(Text(member.Name), Lines(Code(host.SshTarget), State(Tone.Bad, "not seen"), Small(problem)), Unknown, Unknown, Unknown)
+            ? Row(Text(member.Name), Lines(Code(host.SshTarget), State(Tone.Bad, "not inspected"), Small(problem)), Unknown, Unknown, Unknown)
             : Row(
                 Text(member.Name),
                 Lines(Code(host.SshTarget), Small(host.HostName), Small(host.OperatingSystem), Small(host.Kernel)),
                 Lines(Text(host.KubeletVersion), Small(host.KubeletState)),
                 host.ContainerRuntimes.Count == 0 ? Unknown : Lines([.. host.ContainerRuntimes.Select(Text)]),
-                Lines(Code(host.Image), Hash(host.ImageDigest), Small(host.ImageTool is null ? "" : "told by " + host.ImageTool)));
+                Lines(Code(host.Image), Hash(host.ImageDigest), Small(host.ImageTool is null ? "" : "reported by " + host.ImageTool)));
     }
 
     private static Markup Number(ulong? value) => value is { } number ? Text(number.ToString(CultureInfo.InvariantCulture)) : Unknown;

@@ -15,23 +15,23 @@ internal static class PlanSection
         }
 
         Markup steps = plan.Steps.Count == 0 ? Markup.Empty : Table(
-            "steps", ["#", "Where", "Step", "Why", "From, to", "Result"], Body(plan.Steps.Select(Step)));
+            "steps", ["#", "Member", "Step", "Reason", "Before and after", "Result"], Body(plan.Steps.Select(Step)));
         (string Name, Markup Value)[] run = report.Run is not { } done ? [] :
         [
             ("Run", Lines(Code(done.RunId), Small($"{done.Command} by {done.Operator} with EtcdHa {done.ModuleVersion}"))),
-            ("Began, ended", Text($"{ReportText.Moment(done.StartedAt)}, {(done.EndedAt is { } end ? ReportText.Moment(end) : "not ended")}"
+            ("Start and end", Text($"{ReportText.Moment(done.StartedAt)}, {(done.EndedAt is { } end ? ReportText.Moment(end) : "not finished")}"
                 + (done.DurationSeconds is { } seconds ? $" ({ReportText.Duration(seconds)})" : ""))),
             ("Outcome", Lines(
                 State(done.Outcome is "Completed" or "Unchanged" ? Tone.Good : Tone.Bad, Word(done.Outcome)), Small(done.Reason))),
         ];
         return Section(
             "plan",
-            report.Run is null ? "Changes needed" : "Plan and run",
+            report.Run is null ? "Pending changes" : "Plan and run",
             Pairs([
                 ("Plan", Lines(
                     Text(plan.Summary),
-                    Small($"made {ReportText.Moment(plan.CreatedAt)}"),
-                    plan.KeepsQuorum ? Markup.Empty : State(Tone.Bad, "loses the quorum while it runs"))),
+                    Small($"created {ReportText.Moment(plan.CreatedAt)}"),
+                    plan.KeepsQuorum ? Markup.Empty : State(Tone.Bad, "quorum is lost while the plan runs"))),
                 .. plan.Warnings.Select(w => ("Warning", Text(w))),
                 .. run]),
             steps);
@@ -42,7 +42,7 @@ internal static class PlanSection
         Lines(Text(step.Member ?? "all"), Small(step.SshTarget is null ? "workstation" : "")),
         Lines(Text(step.Action), Code(step.Target), Small(step.RestartsEtcd ? "restarts etcd" : ""), Small(step.QuorumEffect)),
         Text(step.Reason),
-        Lines(step.Before is null ? Small("not there") : Small(Found(step.Before)), Small("→ " + Found(step.After))),
+        Lines(step.Before is null ? Small("absent") : Small(Found(step.Before)), Small("→ " + Found(step.After))),
         Outcome(step));
 
     private static string Found(ReportState state)
@@ -55,7 +55,7 @@ internal static class PlanSection
     {
         if (step.Outcome is not { } outcome)
         {
-            return State(Tone.Doubtful, "to do");
+            return State(Tone.Doubtful, "pending");
         }
 
         string time = step.StartedAt is { } start
@@ -70,7 +70,7 @@ internal static class PlanSection
         return Lines(State(tone, Word(outcome)), Small(time), Small(step.Error));
     }
 
-    // AlreadyDone: already done.
+    // Converts "AlreadyDone" to "already done".
     private static string Word(string name) => string.Concat(
         name.Select((c, i) => char.IsUpper(c) ? (i == 0 ? "" : " ") + char.ToLowerInvariant(c) : c.ToString(CultureInfo.InvariantCulture)));
 }

@@ -3,13 +3,13 @@ using static EtcdHa.Core.Features.Status.Html.Markup;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>The top of the page: which cluster, how it is, what needs attention.</summary>
+/// <summary>The top of the page: the cluster's name, the key figures, and what needs attention.</summary>
 internal static class SummarySection
 {
     public static Markup Write(ClusterReport report)
     {
         ReportOrigin origin = report.Origin;
-        string seen = $"Seen {ReportText.Moment(origin.CreatedAt)} UTC by {origin.User} on {origin.Workstation}";
+        string seen = $"Created {ReportText.Moment(origin.CreatedAt)} UTC by {origin.User} on {origin.Workstation}";
         return Of($"""
             <header>
             <p class="kind">etcd cluster report</p>
@@ -19,7 +19,7 @@ internal static class SummarySection
             <section id="summary" aria-label="Summary">
             <div class="tiles">
             {Health(report)}{Changes(report.Summary)}{Files(report)}{Expiry(report.Summary)}</div>
-            {Findings(report.Summary.Findings)}{Join(report.Summary.Notes.Select(Note))}</section>
+            {Findings(report)}{Join(report.Summary.Notes.Select(Note))}</section>
 
             """);
     }
@@ -32,8 +32,8 @@ internal static class SummarySection
         return summary.Healthy switch
         {
             true => Tile(Tone.Good, "Health", "Healthy", more),
-            false => Tile(Tone.Bad, "Health", "Not healthy", more),
-            null => Tile(Tone.Doubtful, "Health", "Not asked", "see below why"),
+            false => Tile(Tone.Bad, "Health", "Unhealthy", more),
+            null => Tile(Tone.Doubtful, "Health", "Not checked", "see the reason below"),
         };
     }
 
@@ -42,16 +42,16 @@ internal static class SummarySection
         if (summary.Changes is { } changes)
         {
             string restarts = summary.Restarts is { } r and > 0 ? ReportText.Counted(r, "unit") + " restarted" : "nothing was restarted";
-            string pending = summary.PendingChanges is { } left and > 0 ? $", {left} still to do" : "";
+            string pending = summary.PendingChanges is { } left and > 0 ? $", {left} pending" : "";
             Tone tone = pending.Length > 0 ? Tone.Doubtful : Tone.Good;
             return Tile(tone, "Changed by the run", ReportText.Counted(changes, "change"), restarts + pending);
         }
 
         return summary.PendingChanges switch
         {
-            null => Tile(Tone.Plain, "Changes needed", "Not known", summary.PendingProblem ?? ""),
-            0 => Tile(Tone.Good, "Changes needed", "None", "all is as the topology wants it"),
-            { } pending => Tile(Tone.Doubtful, "Changes needed", $"{pending}", "to be as the topology wants it"),
+            null => Tile(Tone.Plain, "Pending changes", "Unknown", summary.PendingProblem ?? ""),
+            0 => Tile(Tone.Good, "Pending changes", "None", "the hosts match the topology"),
+            { } pending => Tile(Tone.Doubtful, "Pending changes", $"{pending}", "the hosts differ from the topology"),
         };
     }
 
@@ -59,24 +59,24 @@ internal static class SummarySection
     {
         (int right, int all, int hosts) = (report.Summary.FilesRight, report.Files.Count, report.Summary.HostsSeen);
         string where = (hosts == report.Members.Count ? "on " : $"on {hosts} of ") + ReportText.Counted(report.Members.Count, "host");
-        return all == 0 ? Tile(Tone.Doubtful, "Files", "Not seen", where)
-            : right == all && hosts == report.Members.Count ? Tile(Tone.Good, "Files", $"All {all} right", where)
-            : right == all ? Tile(Tone.Doubtful, "Files", $"{all} right", where)
-            : Tile(Tone.Bad, "Files", $"{all - right} of {all} wrong", where);
+        return all == 0 ? Tile(Tone.Doubtful, "Files", "Not inspected", where)
+            : right == all && hosts == report.Members.Count ? Tile(Tone.Good, "Files", $"All {all} valid", where)
+            : right == all ? Tile(Tone.Doubtful, "Files", $"{all} valid", where)
+            : Tile(Tone.Bad, "Files", $"{all - right} of {all} invalid", where);
     }
 
     private static Markup Expiry(ReportSummary summary)
     {
-        const string Name = "First certificate to end";
+        const string Name = "First certificate expiry";
         if (summary.FirstExpiry is not { } first)
         {
-            return Tile(Tone.Doubtful, Name, "Not known", "no certificate was seen");
+            return Tile(Tone.Doubtful, Name, "Unknown", "no certificates were found");
         }
 
         Tone tone = first.Days < 0 ? Tone.Bad : first.Days < ReportSummarizer.FewDays ? Tone.Doubtful : Tone.Good;
         string days = ReportText.Counted(Math.Abs(first.Days), "day");
         string when = first.Days < 0 ? $"{days} ago" : $"in {days}";
-        return Tile(tone, Name, ReportText.Day(first.NotAfter), $"{when}: {first.Certificate} of {first.Member}");
+        return Tile(tone, Name, ReportText.Day(first.NotAfter), $"{when}: {first.Certificate} on {first.Member}");
     }
 
     private static Markup Tile(Tone tone, string name, string value, string more)
@@ -85,13 +85,20 @@ internal static class SummarySection
         return Of($"<div class=\"tile {Class(tone)}\"><p class=\"name\">{name}</p>{shown}<p class=\"more\">{more}</p></div>\n");
     }
 
-    private static Markup Findings(IReadOnlyList<ReportFinding> findings) => findings.Count == 0
+    private static Markup Findings(ClusterReport report) => report.Summary.Findings.Count + report.Advisories.Count == 0
         ? Of($"<p class=\"nothing\">{State(Tone.Good, "Nothing needs attention.")}</p>\n")
-        : Of($"<h2>What needs attention</h2>\n<ul class=\"findings\">\n{Join(findings.Select(Finding))}</ul>\n");
+        : Of($"""
+            <h2>What needs attention</h2>
+            <ul class="findings">
+            {Join(report.Summary.Findings.Select(Finding))}{Join(report.Advisories.Select(Advisory))}</ul>
+
+            """);
+
+    private static Markup Advisory(string text) => Of($"<li>{State(Tone.Doubtful, "advisory")} <span>{text}</span></li>\n");
 
     private static Markup Finding(ReportFinding finding)
     {
         Markup state = finding.Severity == ReportSeverity.Problem ? State(Tone.Bad, "problem") : State(Tone.Doubtful, "warning");
-        return Of($"<li>{state} <b>{finding.Member ?? "cluster"}</b>: {finding.Text}</li>\n");
+        return Of($"<li>{state} <span><b>{finding.Member ?? "cluster"}</b>: {finding.Text}</span></li>\n");
     }
 }

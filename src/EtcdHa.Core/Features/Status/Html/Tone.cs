@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>How a state is to be taken.</summary>
+/// <summary>The color and symbol of a state.</summary>
 internal enum Tone
 {
     Plain,
