@@ -3155,6 +3155,18 @@
           </dev:type>
           <dev:defaultValue>Auto</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>none</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoSchema</maml:name>
           <maml:description>
@@ -3392,6 +3404,18 @@
           </dev:type>
           <dev:defaultValue>Auto</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>none</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoSchema</maml:name>
           <maml:description>
@@ -3622,6 +3646,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Auto</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
+        <maml:description>
+          <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NoSchema</maml:name>
@@ -3901,7 +3937,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>InputObject</maml:name>
           <maml:description>
-            <maml:para>Rows of Get-EtcdClusterStatus.</maml:para>
+            <maml:para>Rows of Get-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdClusterStatus[]</command:parameterValue>
           <dev:type>
@@ -3978,7 +4014,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>InputObject</maml:name>
         <maml:description>
-          <maml:para>Rows of Get-EtcdClusterStatus.</maml:para>
+          <maml:para>Rows of Get-EtcdCluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdClusterStatus[]</command:parameterValue>
         <dev:type>
@@ -4082,7 +4118,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: A plugin for Nagios ----------</maml:title>
-        <dev:code>trap { "ETCD UNKNOWN - $_"; exit 3 }; $status = Get-Item ./etcd.yaml | Get-EtcdClusterStatus -ErrorVariable failed | Export-EtcdStatus -Format Nagios; if ($failed -and $status.ExitCode -ne 2) { "ETCD UNKNOWN - $failed"; exit 3 }; $status; exit $status.ExitCode</dev:code>
+        <dev:code>trap { "ETCD UNKNOWN - $_"; exit 3 }; $status = Get-Item ./etcd.yaml | Get-EtcdCluster -ErrorVariable failed | Export-EtcdStatus -Format Nagios; if ($failed -and $status.ExitCode -ne 2) { "ETCD UNKNOWN - $failed"; exit 3 }; $status; exit $status.ExitCode</dev:code>
         <dev:remarks>
           <maml:para>As a file that is run by pwsh -File: prints the line, and ends with 0, 1, 2 or 3; with 3 also where the module, or one of several topologies, cannot be read.</maml:para>
           <maml:para></maml:para>
@@ -4090,7 +4126,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Metrics for Prometheus ----------</maml:title>
-        <dev:code>$topology | Get-EtcdClusterStatus | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom</dev:code>
+        <dev:code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom</dev:code>
         <dev:remarks>
           <maml:para>Into the folder of node_exporter's --collector.textfile.directory, once a minute. A cluster whose topology cannot be read has no samples: alert on absent(etcdha_cluster_state), too.</maml:para>
           <maml:para></maml:para>
@@ -4098,7 +4134,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: JSON ----------</maml:title>
-        <dev:code>$topology | Get-EtcdClusterStatus | Export-EtcdStatus -Format Json | ConvertFrom-Json</dev:code>
+        <dev:code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Json | ConvertFrom-Json</dev:code>
         <dev:remarks>
           <maml:para>The same keys whatever is known.</maml:para>
           <maml:para></maml:para>
@@ -5462,22 +5498,23 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Get-EtcdClusterStatus</command:name>
+      <command:name>Get-EtcdCluster</command:name>
       <command:verb>Get</command:verb>
-      <command:noun>EtcdClusterStatus</command:noun>
+      <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Tells of one or a hundred clusters how they are: one row a cluster, as soon as it is known.</maml:para>
+        <maml:para>Gets the health and status of one or more clusters: members, quorum, database, certificates, backups and advisories.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>State is the arithmetic of the quorum: of n members that vote, n / 2 + 1 must serve. Ok: every member serves, one more may fail, and nothing else is wrong. Degraded: one more may fail, but something is not as it should be. AtRisk: one more loss stops the cluster, or an alarm has stopped its writes already. NoQuorum: it does not answer. Unknown: that could not be told, or another cluster answered; it is never Ok. Reason says why, in one line.</maml:para>
-      <maml:para>Not as it should be is a member that does not serve or does not vote yet, one that is 5000 entries behind, members of several minor versions, a database at 80 % of its quota, and a certificate that ends within 30 days: the CA's, one that a member shows clients, or, where the port between members can be reached from here too (2380), one that it shows other members.</maml:para>
-      <maml:para>If the topology has a backup schedule, missing, failing or stale backups make the cluster Degraded (Get-EtcdBackupSchedule). If it lists control plane hosts, so does an API server certificate that is invalid, expires within 30 days or could not be checked. Both checks log in to the hosts. If it lists no control plane hosts, Notes and a warning say that the certificate was not checked.</maml:para>
-      <maml:para>etcd itself is asked, with the healthcheck-client certificate of each cluster's staging folder; nothing is changed, and no other login is made unless -ThroughSsh is given or the topology sets throughSsh. That is also the way to ask a cluster whose client certificate is not here, as after Import-EtcdCluster. A cluster that hangs is Unknown after -TimeoutSec, and holds up no other. A topology that cannot be read is an error, and no row: -ErrorVariable tells a script.</maml:para>
+      <maml:para>The default view is a summary of each cluster, with its problems and the commands to run next. Format-Table shows one row per cluster, and Format-List shows all properties. The Quorum property has the details of the quorum and of each member.</maml:para>
+      <maml:para>A cluster of n voters needs n / 2 + 1 healthy voters for quorum. State is one of these values. Ok: all members are healthy, the cluster tolerates a failure, and there is no other problem. Degraded: the cluster tolerates a failure, but has a problem. AtRisk: one more failure stops the cluster, or an alarm blocks writes. NoQuorum: the cluster has lost quorum. Unknown: the state could not be determined, or a different cluster answered.</maml:para>
+      <maml:para>These are problems: a member is unhealthy, is not a voter yet, or is 5000 entries behind; the members run different minor versions; a database has reached 80% of its quota; a certificate expires within 30 days. The command checks the CA certificate and the server certificates. It also checks the peer certificates if the peer port (2380) is reachable from this computer.</maml:para>
+      <maml:para>If the topology has a backup schedule, missing, failing or stale backups are a problem (see Get-EtcdBackupSchedule). If the topology lists control plane hosts, an API server certificate that is invalid, expires within 30 days or cannot be checked is a problem. Both checks log in to the hosts.</maml:para>
+      <maml:para>The command changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder. Use -ThroughSsh if the client port is not reachable from this computer, or if the staging folder has no client certificate, for example after Import-EtcdCluster. A cluster that does not answer within the timeout is Unknown, and does not delay the other clusters. A topology that cannot be read causes a non-terminating error.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
-        <maml:name>Get-EtcdClusterStatus</maml:name>
+        <maml:name>Get-EtcdCluster</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
@@ -5721,26 +5758,34 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: One cluster ----------</maml:title>
-        <dev:code>$topology | Get-EtcdClusterStatus | Format-List *</dev:code>
+        <maml:title>---------- Example 1: Check the health of a cluster ----------</maml:title>
+        <dev:code>$topology | Get-EtcdCluster</dev:code>
         <dev:remarks>
-          <maml:para>All that is known of it.</maml:para>
+          <maml:para>Shows the state, all members, the problems and the next steps.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: All clusters, the gravest first ----------</maml:title>
-        <dev:code>Get-ChildItem ./clusters/*/etcd.yaml | Get-EtcdClusterStatus | Sort-Object State -Descending</dev:code>
+        <maml:title>---------- Example 2: List all clusters, the worst state first ----------</maml:title>
+        <dev:code>Get-ChildItem ./clusters/*/etcd.yaml | Get-EtcdCluster | Sort-Object State -Descending | Format-Table</dev:code>
         <dev:remarks>
-          <maml:para>Each has its topology and its staging folder in a folder of its own.</maml:para>
+          <maml:para>Shows one row per cluster. Each folder holds the topology file and the staging folder of one cluster.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 3: Which clusters have no verified backup of today? ----------</maml:title>
-        <dev:code>$topology | Get-EtcdClusterStatus -BackupPath . | Where-Object VerifiedBackup -LT (Get-Date).Date</dev:code>
+        <maml:title>---------- Example 3: Check the quorum before you shut down a host ----------</maml:title>
+        <dev:code>($topology | Get-EtcdCluster).Quorum</dev:code>
         <dev:remarks>
-          <maml:para>Where there is no backup, VerifiedBackup is empty, and less than any date.</maml:para>
+          <maml:para>Shows how many members can fail at the same time. Test-EtcdQuorum checks whether a specific member can be stopped.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: Find the clusters that have no verified backup from today ----------</maml:title>
+        <dev:code>$topology | Get-EtcdCluster -BackupPath . | Where-Object VerifiedBackup -LT (Get-Date).Date</dev:code>
+        <dev:remarks>
+          <maml:para>The result includes clusters without any backup, because an empty VerifiedBackup is less than any date.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6569,244 +6614,6 @@
         <dev:code>$plan = $topology | Get-EtcdPlan; $plan.Steps | Where-Object RestartsEtcd</dev:code>
         <dev:remarks>
           <maml:para>The steps that restart a running etcd.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Get-EtcdQuorum</command:name>
-      <command:verb>Get</command:verb>
-      <command:noun>EtcdQuorum</command:noun>
-      <maml:description>
-        <maml:para>Shows a running cluster as it is: who votes, who serves, and what one more loss would mean.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The members are those of etcd's own list, also where the topology has others. Each is asked directly, through its host's SSH connection where it does not answer so, and its host is looked at where it does not answer at all: a member that could not be asked is Unknown, which is neither healthy nor dead. Nothing is changed.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdQuorum</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many hosts are worked on at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many hosts are worked on at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>Names of the members to work on; wildcards are allowed. Default: all; cmdlets that stop, uninstall, remove, repair, move or rename members want them named. The result of an earlier step means its own member.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, where none must be named</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdQuorum</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A running cluster as it is: who votes, who serves, and what one more loss would mean.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Before a host is switched off ----------</maml:title>
-        <dev:code>$topology | Get-EtcdQuorum</dev:code>
-        <dev:remarks>
-          <maml:para>SpareFailures tells how many members may be away at the same time.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -16754,7 +16561,7 @@
       <maml:para>No workstation is needed for it. At each time the leader's host saves the data, checks it, and records that in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no leader. etcdctl and the client certificate are those that etcd's container and host have already. A backup that would fill the disk is not taken.</maml:para>
       <maml:para>The backups lie in /var/lib/etcdha/backups, where only root reads them; for another disk make that a link or a mount point. They hold every secret of the cluster. A host that is lost takes its own with it: Copy-EtcdSnapshot brings the newest to the workstation, as whole backups.</maml:para>
       <maml:para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</maml:para>
-      <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</maml:para>
+      <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</maml:para>
       <maml:para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -19832,299 +19639,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Show-EtcdCluster</command:name>
-      <command:verb>Show</command:verb>
-      <command:noun>EtcdCluster</command:noun>
-      <maml:description>
-        <maml:para>Shows on one screen how clusters are.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>Of one cluster its members, database, certificates and backup are shown; of several those that are not Ok, the gravest first, with why. Get-EtcdClusterStatus gives the same as objects, and explains the states.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Show-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>BackupPath</maml:name>
-          <maml:description>
-            <maml:para>Folders in which each cluster's newest verified backup is looked for; wildcards are allowed. One that cannot be read is an error, and the clusters are asked all the same. Default: none.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>none</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThroughSsh</maml:name>
-          <maml:description>
-            <maml:para>Reaches the members' ports through each host's SSH connection. Without it no host is logged in to. Where the staging folder has no client certificate, that of a member's host is used. Give the passphrase of an encrypted key by -KeyPassphrase: typing it takes the first clusters' time.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>TimeoutSec</maml:name>
-          <maml:description>
-            <maml:para>Seconds a cluster has to answer. A member has two fifths of it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>How many clusters are asked at the same time.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>32</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, or the result of any earlier step, which carries it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-        <maml:name>BackupPath</maml:name>
-        <maml:description>
-          <maml:para>Folders in which each cluster's newest verified backup is looked for; wildcards are allowed. One that cannot be read is an error, and the clusters are asked all the same. Default: none.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThroughSsh</maml:name>
-        <maml:description>
-          <maml:para>Reaches the members' ports through each host's SSH connection. Without it no host is logged in to. Where the staging folder has no client certificate, that of a member's host is used. Give the passphrase of an encrypted key by -KeyPassphrase: typing it takes the first clusters' time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>TimeoutSec</maml:name>
-        <maml:description>
-          <maml:para>Seconds a cluster has to answer. A member has two fifths of it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>How many clusters are asked at the same time.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>32</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>What sudo on the hosts asks for. Default: the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted identity files. Default: asked for once a key, when one is needed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation: configurations, certificates, private keys. Default: etcd-staging beside the topology's file, or in the current location for a topology of no file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>System.String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: How is it? ----------</maml:title>
-        <dev:code>$topology | Show-EtcdCluster</dev:code>
-        <dev:remarks>
-          <maml:para>Its state, what is wrong, and each member.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: What needs me this morning? ----------</maml:title>
-        <dev:code>Get-ChildItem ./clusters/*/etcd.yaml | Show-EtcdCluster -BackupPath ./clusters/*/backups</dev:code>
-        <dev:remarks>
-          <maml:para>How many clusters are how, then those that are not Ok.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Start-EtcdMember</command:name>
       <command:verb>Start</command:verb>
       <command:noun>EtcdMember</command:noun>
@@ -20444,7 +19958,7 @@
     </command:details>
     <maml:description>
       <maml:para>The leadership is handed over first; then the manifest goes out of the kubelet's folder, to /etc/kubernetes/etcd.yaml.stopped, and etcd's end is waited for. One that does not end gets its manifest back, and nothing is killed. It is refused where the members that stay would not keep the cluster up.</maml:para>
-      <maml:para>Get-EtcdMember, Get-EtcdQuorum and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count it as away: while it is, they survive one loss less.</maml:para>
+      <maml:para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count it as away: while it is, they survive one loss less.</maml:para>
       <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -21934,6 +21448,17 @@
           <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Detailed</maml:name>
+          <maml:description>
+            <maml:para>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
@@ -22211,6 +21736,18 @@
         <dev:defaultValue>16</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Detailed</maml:name>
+        <maml:description>
+          <maml:para>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>User name and password for all hosts, where a host's target has no password of its own. Tried after the keys, once a host, and given to sudo when it asks. Jump hosts do not get it.</maml:para>
@@ -22321,7 +21858,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Measure the disks ----------</maml:title>
-        <dev:code>$topology | Test-EtcdHost | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member): $($_.Value.TotalMilliseconds) ms" }</dev:code>
+        <dev:code>$topology | Test-EtcdHost -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member): $($_.Value.TotalMilliseconds) ms" }</dev:code>
         <dev:remarks>
           <maml:para>The 99th percentile of small synced writes in each data directory's file system.</maml:para>
           <maml:para></maml:para>

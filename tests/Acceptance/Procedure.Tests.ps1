@@ -37,11 +37,12 @@ Describe 'The documented procedure' {
 
     Context 'before anything is touched' {
         It 'looks at every host, a row a check' {
-            $rows = $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency
+            $rows = $topology | Test-EtcdHost -Detailed -StagingPath $staging -SkipDiskLatency
             $rows | Should -BeOfType EtcdHa.EtcdHostCheck
             $rows.Member.Name | Sort-Object -Unique | Should -Be $first, $second, $third
             $rows | Where-Object Severity -EQ Error | Should -BeNullOrEmpty
             $rows | Where-Object Check -EQ Reachability | Should -Not -BeNullOrEmpty
+            $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency | Where-Object Severity -EQ Passed | Should -HaveCount 3
             $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency -Quiet | Should -BeTrue
         }
 
@@ -120,7 +121,7 @@ Describe 'The documented procedure' {
         }
 
         It 'reports the status' {
-            $status = $topology | Get-EtcdClusterStatus -StagingPath $staging
+            $status = $topology | Get-EtcdCluster -StagingPath $staging
             $status.State | Should -Be 'Ok' -Because $status.Reason
             $status.Healthy | Should -Be 3
             $status | Out-String -Width 200 | Should -Match $status.Leader

@@ -27,7 +27,7 @@ BeforeAll {
     Import-Module EtcdHa
     . $PSScriptRoot/BeEtcdConformant.ps1
     $staging = if ($StagingPath) { @{ StagingPath = $StagingPath } } else { @{} }
-    $quorum = Get-EtcdQuorum $Topology @staging
+    $quorum = (Get-EtcdCluster $Topology @staging -ThroughSsh -TimeoutSec 30).Quorum
     $health = Test-EtcdClusterHealth $Topology @staging -WarningAction SilentlyContinue
     $files = Test-EtcdMemberFiles $Topology @staging
 }

@@ -80,7 +80,7 @@ internal static class RunningCluster
                 await bench.Warm.RunAsync($"{cluster.Topology} | New-EtcdKubeadmConfig");
             }
 
-            foreach (string cmdlet in (string[])[SecondRun, "Get-EtcdClusterStatus"])
+            foreach (string cmdlet in (string[])[SecondRun, "Get-EtcdCluster"])
             {
                 foreach (int count in (int[])[1, 10, 100])
                 {

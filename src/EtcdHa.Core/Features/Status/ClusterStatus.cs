@@ -5,17 +5,17 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Judges a cluster by the arithmetic of its quorum. Pure.</summary>
+/// <summary>Evaluates the state and the problems of a cluster. Pure.</summary>
 internal static class ClusterStatus
 {
-    // To a member that is further behind etcd sends a whole snapshot (server/etcdserver: DefaultSnapshotCatchUpEntries).
-    private const ulong MostLag = 5000;
-    private const double MostOfQuota = 0.8;
+    // etcd sends a full snapshot to a member that lags more than this (server/etcdserver: DefaultSnapshotCatchUpEntries).
+    private const ulong MaxLag = 5000;
+    private const double QuotaWarningRatio = 0.8;
 
-    /// <param name="certificateNotAfter">When the first certificate ends that is not in the members' health; null: not known.</param>
-    /// <param name="backups">Other clusters' may be among them.</param>
-    /// <param name="schedule">How the backups go that the hosts take; null: they take none, or were not asked.</param>
-    /// <param name="controlPlane">The API servers' certificates; null: they were not checked.</param>
+    /// <param name="certificateNotAfter">The first expiry of the certificates that the health checks do not cover. Null if unknown.</param>
+    /// <param name="backups">The known backups. Backups of other clusters are ignored.</param>
+    /// <param name="schedule">The state of the backup schedule. Null if there is no schedule or the hosts were not queried.</param>
+    /// <param name="controlPlane">The API servers' certificates. Null if they were not checked.</param>
     public static EtcdClusterStatus Of(
         EtcdQuorum quorum, DateTimeOffset? certificateNotAfter, IEnumerable<EtcdBackup> backups, DateTimeOffset now,
         EtcdBackupSchedule? schedule = null, IReadOnlyList<ControlPlaneCheck>? controlPlane = null)
@@ -31,7 +31,7 @@ internal static class ClusterStatus
         string[] pending = [.. quorum.Members.Where(m => m.IsLearner || m.Name == m.Id).Select(m => m.Name)];
         (long Size, long Quota)? fullest = Fullest(quorum.Topology, health);
         (ulong? newest, ulong? last) = (health.Max(h => h.RaftIndex), health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
-        // Under writes a member's applied index is read later than the other, and may be higher.
+        // etcd reads the applied index after the Raft index, so during writes the applied index can be the higher one.
         ulong? lag = last > newest ? 0 : newest - last;
         DateTimeOffset? end = health.Select(h => h.CertificateNotAfter).Append(certificateNotAfter).Min();
         string[] problems =
@@ -40,17 +40,18 @@ internal static class ClusterStatus
                 : quorum.Members.Where(m => m.Reason.Length > 0).GroupBy(m => m.Reason)
                     .Select(same => $"{string.Join(", ", same.Select(m => m.Name))}: {same.Key}"),
             .. quorum.Topology.Members.Where(m => quorum.IsListKnown && quorum.Members.All(known => known.Member?.Name != m.Name))
-                .Select(m => $"{m.Name} is in the topology and not a member"),
+                .Select(m => $"{m.Name} is in the topology but is not a member of the cluster"),
             .. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving && !IsComplete(m.Health))
-                .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } told ? told.Error : "it serves and told no status")}"),
-            .. If(pending.Length > 0, $"does not vote yet: {string.Join(", ", pending)}"),
-            .. If(versions.DistinctBy(EtcdImage.MinorOf).Count() > 1, $"the members run {string.Join(" and ", versions)}"),
-            .. fullest is var (size, quota) && size >= MostOfQuota * quota
-                ? [$"a database has {EtcdHealthText.Size(size)} of {EtcdHealthText.Size(quota)}"] : Array.Empty<string>(),
-            .. If(lag >= MostLag, $"a member is {lag} entries behind"),
+                .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } failed ? failed.Error : "answers reads but reports no status")}"),
+            .. If(pending.Length > 0, $"not promoted to voter yet: {string.Join(", ", pending)}"),
+            .. If(versions.DistinctBy(EtcdImage.MinorOf).Count() > 1, $"the members run different minor versions: {string.Join(" and ", versions)}"),
+            .. fullest is var (size, quota) && size >= QuotaWarningRatio * quota
+                ? [$"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota"] : Array.Empty<string>(),
+            .. If(lag >= MaxLag, $"a member is {lag} entries behind"),
             .. schedule is { State: not EtcdBackupScheduleState.Ok }
-                ? [$"its backups by schedule are {schedule.State}: {schedule.Reason}"] : Array.Empty<string>(),
-            .. end < now + CertificateReview.Month ? [$"a certificate ends {ReportText.Moment(end.Value)} UTC"] : Array.Empty<string>(),
+                ? [$"the state of the backup schedule is {schedule.State}: {schedule.Reason}"] : Array.Empty<string>(),
+            .. end < now + CertificateReview.Month
+                ? [$"a certificate {(end < now ? "expired" : "expires")} on {ReportText.Moment(end.Value)} UTC"] : Array.Empty<string>(),
             .. controlPlane.SelectMany(host => host.Findings).Select(finding => $"{finding.Member}: {finding.Text}"),
         ];
         EtcdClusterState state = StateOf(quorum, alarms.Length > 0, problems.Length > 0);
@@ -73,18 +74,18 @@ internal static class ClusterStatus
             PendingMembers = pending,
             Problems =
             [
-                .. If(state == EtcdClusterState.NoQuorum, quorum.HasQuorum == false ? "the quorum is lost"
-                    : $"{string.Join(", ", Reached(quorum).Select(m => m.Name))}: no leader, and no other member could be asked"),
-                .. If(state == EtcdClusterState.Unknown && problems.Length == 0, "no member told who the members are"),
-                .. If(state == EtcdClusterState.AtRisk && quorum.SpareFailures == 0, "one more loss stops the cluster"),
+                .. If(state == EtcdClusterState.NoQuorum, quorum.HasQuorum == false ? "quorum is lost"
+                    : $"{string.Join(", ", Reached(quorum).Select(m => m.Name))}: no leader, and no other member is reachable"),
+                .. If(state == EtcdClusterState.Unknown && problems.Length == 0, "no member returned the member list"),
+                .. If(state == EtcdClusterState.AtRisk && quorum.SpareFailures == 0, "one more failure stops the cluster"),
                 .. problems,
             ],
             Time = now,
         };
     }
 
-    /// <summary>A cluster of which nothing is known.</summary>
-    /// <param name="reason">Why.</param>
+    /// <summary>The quorum of a cluster that could not be queried.</summary>
+    /// <param name="reason">Why the query failed.</param>
     public static EtcdQuorum Nothing(EtcdTopology topology, string reason) => new()
     {
         Topology = topology,
@@ -103,7 +104,7 @@ internal static class ClusterStatus
             : hasProblems ? EtcdClusterState.Degraded
             : EtcdClusterState.Ok;
 
-    // Members that know a leader and do not answer in time are slow, or this workstation is.
+    // A member that times out but knows a leader indicates a slow host or workstation, not a lost quorum.
     private static bool IsLost(EtcdQuorum quorum)
     {
         EtcdQuorumMember[] reached = Reached(quorum);
@@ -113,7 +114,7 @@ internal static class ClusterStatus
     private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)
         => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
 
-    // Where a disk stalls, the alarms cannot be read, and are not known to be none.
+    // If a disk stalls, the alarms cannot be read. An empty list then does not mean that there are no alarms.
     private static bool IsComplete(EtcdEndpointHealth? health)
         => health is { MemberId: not null, Healthy: true } or { Alarms.Count: > 0 };
 
@@ -123,7 +124,7 @@ internal static class ClusterStatus
                 h.DbSize!.Value, h.DbSizeQuota ?? EtcdQuota.Of(topology, h.Member ?? topology.Members[0])))
             .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
 
-    // A backup of before a restore is another cluster's.
+    // A restore changes the cluster ID, so backups from before the restore do not count.
     private static string? IdOf(EtcdQuorum quorum) => quorum.ClusterId
         ?? (EtcdIds.AreKnown(quorum.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(quorum.Topology)) : null);
 

@@ -10,23 +10,23 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Asks clusters how they are, each by itself: what one does, or does not do, is never another's.</summary>
-/// <param name="connector">Connects to hosts. The connections end with their cluster's answer.</param>
-/// <param name="throughSsh">True: the members' ports are reached through their hosts.</param>
-/// <param name="backups">Where each cluster's newest verified backup is looked for.</param>
-/// <param name="time">Allowed for a cluster.</param>
+/// <summary>Queries the status of a cluster. A slow or failing cluster does not affect the queries of other clusters.</summary>
+/// <param name="connector">Connects to hosts. The connections are closed when the query ends.</param>
+/// <param name="throughSsh">True to reach the members' ports through SSH.</param>
+/// <param name="backups">The backups in which to find the cluster's newest verified backup.</param>
+/// <param name="time">The timeout for one cluster.</param>
 internal sealed class ClusterStatusReader(
     ISshConnector connector, bool throughSsh, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time,
     TimeProvider clock)
 {
-    /// <summary>Asks one; whatever goes wrong is a row that says so.</summary>
+    /// <summary>Queries one cluster. A failure is returned as the state Unknown, with its reason.</summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);
         try
         {
-            // What does not heed the token is left behind.
+            // WaitAsync abandons work that ignores the cancellation token.
             return await QueryAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -35,13 +35,13 @@ internal sealed class ClusterStatusReader(
             {
                 OperationCanceledException => string.Create(CultureInfo.InvariantCulture, $"no answer within {time.TotalSeconds} s"),
                 EtcdCertificateException { Id: EtcdError.ClientCertificateMissing } when !throughSsh
-                    => $"{e.Message} With -ThroughSsh that of a member's host is used",
+                    => $"{e.Message} Use -ThroughSsh to read the client certificate from a member's host",
                 _ => e.Message.ReplaceLineEndings(" "),
             }));
         }
     }
 
-    // A host shows what the next start will be. Without the host, only the command line of the running member is known.
+    // The manifest on a host determines the next start. If the host was not inspected, only the running command line is known.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -71,16 +71,16 @@ internal sealed class ClusterStatusReader(
         ClusterHosts? hosts = throughSsh ? allHosts : null;
         var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
 
-        // One that hangs takes all of its time, and after it one that the topology does not have may, too.
+        // Two timeouts can add up: first a member of the topology, then a member that is only in etcd's member list.
         TimeSpan memberTime = time * 0.4;
         await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<ClusterView> looking =
+        Task<ClusterView> observing =
             new ClusterObserver(topology, health, hosts, clock, memberTime).ObserveAsync(topology.Members, cancellationToken);
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
         Task<DateTimeOffset?> ending = health.FirstCertificateEndAsync(topology, patience.Token);
 
-        // What the topology declares gets most of the time, because a host that is not checked makes the cluster Degraded.
+        // The backup and control plane checks get most of the time, because an unchecked host makes the cluster Degraded.
         TimeSpan hostTime = time * 0.8;
         using var hostLimit = new CancellationTokenSource(hostTime);
         Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null
@@ -89,18 +89,18 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // The port between members is often closed to others, and what is sent there lost; a host may be down.
-        await Task.WhenAny(looking);
+        // Firewalls often drop traffic to the peer port, and a host can be down. So the optional checks get little extra time.
+        await Task.WhenAny(observing);
         patience.CancelAfter(time * 0.1);
-        await Task.WhenAll(looking, ending, saving, forcing, controlPlane);
-        EtcdQuorum quorum = WithDangers(await looking, await forcing);
+        await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
+        EtcdQuorum quorum = WithDangers(await observing, await forcing);
         EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving)];
         if (serving.Length > 0 && serving.All(m => m.Health?.Warning.Length > 0))
         {
             quorum = ClusterStatus.Nothing(
                 topology,
-                $"another cluster answers there, {quorum.ClusterId} (Test-EtcdClusterHealth tells more); "
-                    + $"if it is yours, set clusterId: {quorum.ClusterId} in the topology");
+                $"another cluster answers at these addresses, with ID {quorum.ClusterId} (see Test-EtcdClusterHealth); "
+                    + $"if that is the intended cluster, set clusterId: {quorum.ClusterId} in the topology");
         }
 
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Features.Status;
 
 /// <summary>The certificates that the API server on one control plane host uses for etcd.</summary>
 /// <param name="Host">The host, as the topology lists it.</param>
-/// <param name="Failure">Why the host was not checked; null when it was.</param>
+/// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
 internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdFoundCertificate> Certificates, string? Failure = null)
 {
     /// <summary>What needs attention on this host.</summary>

@@ -1,13 +1,12 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The status of clusters as text, for programs and for a person. The gravest comes first.</summary>
+/// <summary>Writes the status of clusters for monitoring systems. The cluster in the worst state comes first.</summary>
 internal static class StatusReport
 {
-    /// <summary>The text without a line end, and what a monitoring plugin ends with.</summary>
+    /// <summary>The text, without a final newline, and the exit code for a monitoring plugin.</summary>
     public static (string Text, int ExitCode) For(EtcdStatusFormat format, IEnumerable<EtcdClusterStatus> clusters)
     {
         EtcdClusterStatus[] sorted = Sorted(clusters);
@@ -19,27 +18,15 @@ internal static class StatusReport
         }, ExitCode(sorted));
     }
 
-    /// <summary>Of one cluster all that matters at a glance; of several only those that are not Ok.</summary>
-    public static IReadOnlyList<string> ForPerson(IEnumerable<EtcdClusterStatus> clusters)
-    {
-        EtcdClusterStatus[] sorted = Sorted(clusters);
-        return sorted is [{ } only] ? Picture(only) :
-        [
-            $"{sorted.Length} clusters: {Counts(sorted)}",
-            .. sorted.Where(s => s.State != EtcdClusterState.Ok).SelectMany(s => Problems(s).Prepend(Headline(s))),
-            .. Notes(sorted),
-        ];
-    }
-
-    /// <summary>Where the first member answers clients: names may be shared.</summary>
+    /// <summary>The client URL of the first member. It distinguishes clusters that have the same name.</summary>
     public static string Endpoint(EtcdClusterStatus cluster) => cluster.Topology.Members[0].ClientUrl(cluster.Topology);
 
-    /// <summary>The alarms; null where no member could read them: then none is known, which is not none.</summary>
+    /// <summary>The active alarms. Null if no member could read them.</summary>
     public static IReadOnlyList<string>? Alarms(EtcdClusterStatus cluster) => cluster.Alarms.Count > 0
         || cluster.Quorum.Members.Any(m => m is { Service: EtcdMemberService.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
-    /// <summary>A list that is empty, or null when no member told its status.</summary>
-    public static IReadOnlyList<string>? Told(EtcdClusterStatus cluster, IReadOnlyList<string> list)
+    /// <summary>The list, or null if it is empty only because no member reported its status.</summary>
+    public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
 
     private static EtcdClusterStatus[] Sorted(IEnumerable<EtcdClusterStatus> clusters) =>
@@ -48,8 +35,8 @@ internal static class StatusReport
             .ThenBy(Endpoint, StringComparer.Ordinal),
     ];
 
-    // As etcd's own alerts have it (contrib/mixin): a member that is down is a warning, a lost quorum or a full database critical.
-    // That no cluster was asked is not well either.
+    // As in etcd's alerts (contrib/mixin), a failed member is a warning, and a lost quorum or a full database is critical.
+    // An empty list of clusters is UNKNOWN, so that a broken job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
         => clusters.Any(s => s.State == EtcdClusterState.NoQuorum || s.Alarms.Count > 0) ? 2
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
@@ -70,8 +57,8 @@ internal static class StatusReport
             s.Voters,
             s.SpareFailures,
             s.Leader,
-            Versions = Told(s, s.Versions),
-            Advisories = Told(s, s.Advisories),
+            Versions = IfKnown(s, s.Versions),
+            Advisories = IfKnown(s, s.Advisories),
             s.DbSize,
             s.DbSizeQuota,
             s.Lag,
@@ -86,7 +73,7 @@ internal static class StatusReport
         }),
     }).TrimEnd();
 
-    // Performance data stands behind the first bar: there may be no other.
+    // Nagios reads everything after the first '|' as performance data, so the text must not contain that character.
     private static IEnumerable<string> Nagios(EtcdClusterStatus[] clusters)
     {
         string verdict = ExitCode(clusters) switch { 0 => "OK", 1 => "WARNING", 2 => "CRITICAL", _ => "UNKNOWN" };
@@ -110,40 +97,14 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // Each note once, however many clusters have it.
+    // A note that applies to several clusters is written once.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 
     private static string Counts(EtcdClusterStatus[] clusters)
         => string.Join(", ", clusters.GroupBy(s => s.State).Select(g => $"{g.Count()} {g.Key}"));
 
-    private static string Headline(EtcdClusterStatus cluster)
-        => $"{cluster.Cluster}: {cluster.State}, {cluster.Healthy} of {cluster.Voters} serve";
-
     private static string Sentence(EtcdClusterStatus cluster)
-        => Headline(cluster) + (cluster.Reason.Length > 0 ? $": {cluster.Reason}" : "");
-
-    private static IEnumerable<string> Problems(EtcdClusterStatus cluster) => cluster.Problems.Select(problem => $"  ! {problem}");
-
-    private static IReadOnlyList<string> Picture(EtcdClusterStatus cluster)
-    {
-        int width = cluster.Quorum.Members.Max(m => m.Name.Length);
-        return
-        [
-            Headline(cluster) + (cluster.SpareFailures > 0 ? $", {cluster.SpareFailures} more may fail" : ""),
-            .. Problems(cluster),
-            .. cluster.Quorum.Members.Where(m => m.Health?.MemberId is not null)
-                .Select(m => $"    {m.Name.PadRight(width)}  etcd {m.Health!.Version}, {m.Health.Role}"),
-            .. Fact(
-                "database", cluster.DbSize, size => $"{EtcdHealthText.Size(size)} of {EtcdHealthText.Size(cluster.DbSizeQuota!.Value)}"),
-            .. Fact("certificates", cluster.CertificateNotAfter, end => $"the first ends {ReportText.Day(end)}"),
-            .. Fact("backup", cluster.VerifiedBackup, time => $"verified, of {ReportText.Moment(time)}"),
-            .. Fact("advisories", cluster.Advisories.Count is > 0 and var n ? n : (int?)null, n => $"{n} for the versions that run"),
-            .. cluster.Notes.Select(note => $"    note: {note}"),
-        ];
-    }
-
-    private static string[] Fact<T>(string name, T? value, Func<T, string> text)
-        where T : struct
-        => value is { } known ? [$"    {name}: {text(known)}"] : [];
+        => $"{cluster.Cluster}: {cluster.State}, {cluster.Healthy} of {cluster.Voters} healthy"
+            + (cluster.Reason.Length > 0 ? $": {cluster.Reason}" : "");
 }

@@ -158,7 +158,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                     $"It gets etcd {Next} first, and the others follow once it serves.")
             : Row(
                 EtcdUpdateCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
-                "Mend the cluster first: see Get-EtcdQuorum and Test-EtcdClusterHealth.");
+                "Mend the cluster first: see Get-EtcdCluster and Test-EtcdClusterHealth.");
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(

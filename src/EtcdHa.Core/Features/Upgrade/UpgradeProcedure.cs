@@ -261,7 +261,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
         {
             Context.Events.Warning(
-                $"All members run the image {hop.ImageTag}, and the cluster does not work as that version yet: see Get-EtcdQuorum.");
+                $"All members run the image {hop.ImageTag}, and the cluster does not work as that version yet: see Get-EtcdCluster.");
             isDone = hop == upgrade.Hops[^1];
         }
 

@@ -17,7 +17,7 @@ namespace EtcdHa.Commands;
 /// whole backups.</para>
 /// <para>Each host on which something was placed takes its first backup at once, so that what cannot work is seen now.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
-/// Compare-EtcdCluster and Get-EtcdClusterStatus check it. Without parameters, the command applies the recorded schedule.</para>
+/// Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>

@@ -11,7 +11,7 @@ namespace EtcdHa.Commands;
 /// <para>The leadership is handed over first; then the manifest goes out of the kubelet's folder, to /etc/kubernetes/etcd.yaml.stopped,
 /// and etcd's end is waited for. One that does not end gets its manifest back, and nothing is killed. It is refused where the members that
 /// stay would not keep the cluster up.</para>
-/// <para>Get-EtcdMember, Get-EtcdQuorum and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count
+/// <para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster tell that a member was stopped so, and no plan starts it. The others count
 /// it as away: while it is, they survive one loss less.</para>
 /// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member.
 /// A failed run is a terminating error. See about_EtcdHa_Operations.</para>

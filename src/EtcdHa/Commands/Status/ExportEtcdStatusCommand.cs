@@ -24,7 +24,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>A plugin for Nagios</summary>
 /// <code>trap { "ETCD UNKNOWN - $_"; exit 3 };
-/// $status = Get-Item ./etcd.yaml | Get-EtcdClusterStatus -ErrorVariable failed | Export-EtcdStatus -Format Nagios;
+/// $status = Get-Item ./etcd.yaml | Get-EtcdCluster -ErrorVariable failed | Export-EtcdStatus -Format Nagios;
 /// if ($failed -and $status.ExitCode -ne 2) { "ETCD UNKNOWN - $failed"; exit 3 };
 /// $status; exit $status.ExitCode</code>
 /// <para>As a file that is run by pwsh -File: prints the line, and ends with 0, 1, 2 or 3; with 3 also where the module, or one of several
@@ -32,13 +32,13 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Metrics for Prometheus</summary>
-/// <code>$topology | Get-EtcdClusterStatus | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom</code>
+/// <code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom</code>
 /// <para>Into the folder of node_exporter's --collector.textfile.directory, once a minute. A cluster whose topology cannot be read has no
 /// samples: alert on absent(etcdha_cluster_state), too.</para>
 /// </example>
 /// <example>
 /// <summary>JSON</summary>
-/// <code>$topology | Get-EtcdClusterStatus | Export-EtcdStatus -Format Json | ConvertFrom-Json</code>
+/// <code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Json | ConvertFrom-Json</code>
 /// <para>The same keys whatever is known.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdStatus", SupportsShouldProcess = true)]
@@ -47,7 +47,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
 {
     private readonly List<EtcdClusterStatus> _clusters = [];
 
-    /// <summary>Rows of Get-EtcdClusterStatus.</summary>
+    /// <summary>Rows of Get-EtcdCluster.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true), ValidateNotNull]
     public EtcdClusterStatus[] InputObject { get; set; } = [];
 

@@ -34,13 +34,13 @@ public sealed partial class StatusReportTests
     public void A_plugins_first_line_has_one_bar_and_performance_data_behind_it()
     {
         Assert.Equal(
-            "ETCD OK - production: Ok, 3 of 3 serve | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 spare_failures=1 lag=0 db=0% certificate_days=200"
+            "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 spare_failures=1 lag=0 db=0% certificate_days=200"
                 + $"\nNote: {ControlPlaneRules.NotListed}",
             StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text);
 
         string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Right, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
         Assert.StartsWith("ETCD UNKNOWN - 2 clusters: 1 Unknown, 1 Ok | ", lines[0], StringComparison.Ordinal);
-        Assert.Equal("a/b: Unknown, 0 of 3 serve: infra0, infra1, infra2: connection refused", lines[1]);
+        Assert.Equal("a/b: Unknown, 0 of 3 healthy: infra0, infra1, infra2: connection refused", lines[1]);
     }
 
     [Fact]
@@ -85,30 +85,19 @@ public sealed partial class StatusReportTests
         Assert.Equal(0, clusters[1].GetProperty("alarms").GetArrayLength());
     }
 
-    [Fact]
-    public void A_person_sees_one_cluster_whole_and_of_several_those_that_need_somebody()
+    [Theory]
+    [InlineData("SSS", false, false)]
+    [InlineData("SSN", true, false)]
+    [InlineData("SS?", true, false)]
+    [InlineData("NNN", false, true)]
+    [InlineData("???", false, true)]
+    public void The_summary_lists_every_member_and_names_the_next_command(string members, bool namesRepair, bool namesRecovery)
     {
-        Assert.Equal(
-            $"""
-            production: AtRisk, 2 of 3 serve
-              ! one more loss stops the cluster
-              ! infra2: connection refused
-                infra0  etcd 3.5.33, leader
-                infra1  etcd 3.5.33, follower
-                database: 20 kB of 2.1 GB
-                certificates: the first ends 2027-07-11
-                note: {ControlPlaneRules.NotListed}
-            """.ReplaceLineEndings("\n"),
-            string.Join('\n', StatusReport.ForPerson([ClusterStatusTests.Status("SSN", "production")])));
-        Assert.Equal(
-            $"""
-            3 clusters: 1 NoQuorum, 2 Ok
-            b: NoQuorum, 0 of 3 serve
-              ! the quorum is lost
-              ! infra0, infra1, infra2: connection refused
-            Note for 3 of 3 clusters: {ControlPlaneRules.NotListed}
-            """.ReplaceLineEndings("\n"),
-            string.Join('\n', StatusReport.ForPerson([Right, ClusterStatusTests.Status("NNN", "b"), ClusterStatusTests.Status("SSS", "c")])));
+        IReadOnlyList<string> lines = StatusSummary.Of(ClusterStatusTests.Status(members));
+
+        Assert.All(["infra0", "infra1", "infra2"], name => Assert.Single(lines, line => line.StartsWith($"  {name} ", StringComparison.Ordinal)));
+        Assert.Equal(namesRepair, lines.Any(line => line.EndsWith("Repair-EtcdMember -Member infra2 -Address <new host>", StringComparison.Ordinal)));
+        Assert.Equal(namesRecovery, lines.Any(line => line.EndsWith("Get-EtcdRecoveryOption", StringComparison.Ordinal)));
     }
 
     // As Prometheus' exposition_formats has it, for gauges.

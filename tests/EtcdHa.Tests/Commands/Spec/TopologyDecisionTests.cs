@@ -32,8 +32,7 @@ public sealed class TopologyDecisionTests : CommandTest
     // Nothing listens on port 1. Without SSH the command would dial etcd's port, and the result would not name port 1.
     [Theory]
     [InlineData("(Test-EtcdClusterHealth $topology).Error")]
-    [InlineData("(Get-EtcdQuorum $topology).Members.Reason")]
-    [InlineData("(Get-EtcdClusterStatus $topology).Quorum.Members.Reason")]
+    [InlineData("(Get-EtcdCluster $topology).Quorum.Members.Reason")]
     public void A_topology_with_throughSsh_reaches_etcd_through_SSH(string command)
     {
         ScriptResult result = Session.Invoke($$"""

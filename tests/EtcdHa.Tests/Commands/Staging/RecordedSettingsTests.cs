@@ -87,11 +87,12 @@ public sealed class RecordedSettingsTests : CommandTest
     [Fact]
     public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()
     {
-        ScriptResult result = Run($"{Topology} | Get-EtcdClusterStatus");
+        ScriptResult result = Run($"{Topology} | Get-EtcdCluster");
 
         EtcdClusterStatus status = Assert.Single(result.As<EtcdClusterStatus>());
         Assert.False(status.IsControlPlaneChecked);
-        Assert.Equal([Assert.Single(status.Notes)], result.Warnings);
+        Assert.Single(status.Notes);
+        Assert.Contains("Copy-EtcdClientFiles", Run($"{Topology} | Get-EtcdCluster | Out-String").Text(), StringComparison.Ordinal);
         Assert.DoesNotContain(status.Notes[0], status.Problems);
     }
 }

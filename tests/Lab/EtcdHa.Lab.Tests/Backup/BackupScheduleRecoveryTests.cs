@@ -46,7 +46,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         Run("Restore-EtcdCluster -Snapshot $snapshot -ClusterName 'infra0,infra1,infra2' -Confirm:$false");
 
         RequireBackups(hosts: 3);
-        Assert.Equal(EtcdClusterState.Ok, Run("Get-EtcdClusterStatus").As<EtcdClusterStatus>().Single().State);
+        Assert.Equal(EtcdClusterState.Ok, Run("Get-EtcdCluster").As<EtcdClusterStatus>().Single().State);
     }
 
     public void Dispose() => _session.Dispose();

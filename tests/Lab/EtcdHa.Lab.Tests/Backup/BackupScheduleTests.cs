@@ -7,7 +7,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Folder = "/var/lib/etcdha/backups";
 
-    private LabHost Leader => Hosts.Single(h => h.Name == Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single().Leader);
+    private LabHost Leader => Hosts.Single(h => h.Name == Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum").Single().Leader);
 
     [LabFact]
     public void The_leaders_host_saves_the_data_by_a_timer_and_the_workstation_gets_it_proven()
@@ -64,7 +64,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             EtcdBackupSchedule failing = Schedule("Get");
             Assert.Equal(EtcdBackupScheduleState.Failing, failing.State);
             Assert.Equal($"{leader.Name}: the container of etcd has no /usr/local/bin/etcdctl", failing.Reason);
-            EtcdClusterStatus status = Run<EtcdClusterStatus>("$topology | Get-EtcdClusterStatus -StagingPath $staging -ThroughSsh").Single();
+            EtcdClusterStatus status = Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh").Single();
             Assert.Equal((EtcdClusterState.Degraded, $"its backups by schedule are Failing: {failing.Reason}"), (status.State, status.Reason));
 
             leader.Root($"cd {Folder}; for file in *.db; do mv \"$file\" \"$(echo \"$file\" | sed s/-20..-/-2020-/)\"; done");
@@ -136,7 +136,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Hosts[1].Root("systemctl stop etcdha-backup.timer");
         const string Compare = "$topology | Compare-EtcdCluster -StagingPath $staging";
 
-        Assert.Equal(EtcdClusterState.Degraded, Run<EtcdClusterStatus>("$topology | Get-EtcdClusterStatus -StagingPath $staging").Single().State);
+        Assert.Equal(EtcdClusterState.Degraded, Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging").Single().State);
         Assert.Equal([Hosts[0].Name, Hosts[1].Name], Run<EtcdDifference>(Compare).Select(d => d.Member.Name).Distinct());
 
         EtcdRun run = Run<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Force").Single();

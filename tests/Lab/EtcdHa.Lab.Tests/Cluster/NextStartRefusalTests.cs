@@ -18,7 +18,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
         string before = Hosts[0].Processes();
 
         Assert.Equal(EtcdQuorumVerdict.No, All<EtcdQuorumDecision>("Test-EtcdQuorum -Member infra0").Single().Verdict);
-        Assert.Equal(EtcdClusterState.Degraded, All<EtcdClusterStatus>("Get-EtcdClusterStatus -ThroughSsh -TimeoutSec 30").Single().State);
+        Assert.Equal(EtcdClusterState.Degraded, All<EtcdClusterStatus>("Get-EtcdCluster -ThroughSsh -TimeoutSec 30").Single().State);
         Assert.Equal(["ForceNewClusterSet"], Errors("Restart-EtcdMember -Member infra0 -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(["ForceNewClusterSet"], Errors("Stop-EtcdMember -Member infra0 -Confirm:$false"));
         Assert.Equal(before, Hosts[0].Processes());

@@ -81,7 +81,7 @@ public sealed class NextStartTests : IDisposable
         Assert.Contains(
             _session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"").RequireNoErrors().Warnings,
             warning => warning.Contains("force-new-cluster", StringComparison.Ordinal) && !warning.Contains('\n', StringComparison.Ordinal));
-        Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdClusterStatus").Reason, StringComparison.Ordinal);
+        Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdCluster").Reason, StringComparison.Ordinal);
         Succeed("Install-EtcdCluster -Force -AllowQuorumLoss -HealthTimeoutSec 15");
         first.Root($"! grep force-new-cluster {Manifest}");
     }

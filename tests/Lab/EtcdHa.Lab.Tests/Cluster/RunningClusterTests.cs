@@ -135,13 +135,13 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         // Reached by SSH only: it is asked that way. By nothing at all: it may be what holds the quorum, or not.
         using (Firewall.Drop($"ip daddr {Hosts[1].Address} tcp dport 2379"))
         {
-            Assert.Equal("3 of 3 serve, quorum 2: 1 more may fail", Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single().Summary);
+            Assert.Equal("3 of 3 serve, quorum 2: 1 more may fail", Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum").Single().Summary);
         }
 
         using (Faults.WithoutSsh(Hosts[2]))
         using (Firewall.Drop($"ip daddr {Hosts[2].Address} tcp dport 2379"))
         {
-            EtcdQuorum seen = Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single();
+            EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum").Single();
             Assert.Equal((2, 1, true), (seen.Serving, seen.Unknown, seen.HasQuorum));
             RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
         }
@@ -180,7 +180,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         try
         {
             await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
-            EtcdQuorum seen = Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single();
+            EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum").Single();
             Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
             RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeoutSec 3", "QuorumNotKept");
             RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
@@ -203,7 +203,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         RequireUp(watch);
         Assert.Equal(3, restarts.Count);
         Assert.All(Hosts.Zip(before), host => Assert.NotEqual(host.Second, host.First.Root("pgrep -x etcd")));
-        string led = Run<EtcdQuorum>("$topology | Get-EtcdQuorum -StagingPath $staging").Single().Leader!;
+        string led = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum").Single().Leader!;
         string leads = Run<EtcdQuorum>("$topology | Move-EtcdLeader -StagingPath $staging").Single().Leader!;
         Assert.NotEqual(led, leads);
     }

@@ -48,5 +48,5 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         }
     }
 
-    private EtcdClusterStatus Status() => Run<EtcdClusterStatus>("$topology | Get-EtcdClusterStatus -StagingPath $staging").Single();
+    private EtcdClusterStatus Status() => Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging").Single();
 }

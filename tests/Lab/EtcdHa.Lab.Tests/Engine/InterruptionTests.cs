@@ -253,7 +253,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         }
     }
 
-    private int Voters() => _folder.Succeed("T | Get-EtcdQuorum").As<EtcdQuorum>().Single().Voters;
+    private int Voters() => _folder.Succeed("(T | Get-EtcdCluster -ThroughSsh -TimeoutSec 30).Quorum").As<EtcdQuorum>().Single().Voters;
 
     private void Write()
     {

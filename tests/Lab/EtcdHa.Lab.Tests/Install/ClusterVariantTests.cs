@@ -70,14 +70,14 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         using var session = new LabSession();
         session.Set("staging", staging);
         session.Set("topology", all with { Members = [.. all.Members.Take(3)] });
-        string removed = session.Run("($topology | Get-EtcdQuorum -StagingPath $staging).Members | Where-Object Name -EQ infra4 | ForEach-Object Id").RequireNoErrors().Text();
+        string removed = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum.Members | Where-Object Name -EQ infra4 | ForEach-Object Id").RequireNoErrors().Text();
 
         // etcd removes nobody before its peers have been connected for as long.
         Thread.Sleep(TimeSpan.FromSeconds(6));
         Etcdctl.Run(hosts[0], all, $"https://{hosts[0].Address}:2379", "member remove " + removed);
         hosts[3].Root("mv /etc/kubernetes/manifests/etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done");
 
-        EtcdQuorum seen = session.Run("$topology | Get-EtcdQuorum -StagingPath $staging").RequireNoErrors().As<EtcdQuorum>().Single();
+        EtcdQuorum seen = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum").RequireNoErrors().As<EtcdQuorum>().Single();
         Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
         foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)[("Restart-EtcdMember -HealthTimeoutSec 2", "QuorumNotKept"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum")])
         {

@@ -388,7 +388,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     private static string Id(LabSession session, string member)
-        => session.Run($"($topology | Get-EtcdQuorum -StagingPath $staging).Members | Where-Object Name -EQ {member} | ForEach-Object Id").RequireNoErrors().Text();
+        => session.Run($"($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum.Members | Where-Object Name -EQ {member} | ForEach-Object Id").RequireNoErrors().Text();
 
     private static EtcdMemberState State(LabSession session, string member)
         => session.Run($"$topology | Get-EtcdMember -Member {member} -StagingPath $staging").RequireNoErrors().As<EtcdMemberStatus>().Single().State;

@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests;
 /// <summary>A cluster's status as monitoring gets it.</summary>
 public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
 {
-    private const string Status = "$topology | Get-EtcdClusterStatus -StagingPath $staging";
+    private const string Status = "$topology | Get-EtcdCluster -StagingPath $staging";
 
     [LabFact]
     public void A_cluster_is_Ok_directly_and_through_SSH_and_at_risk_while_a_member_hangs()

@@ -68,7 +68,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         Assert.Contains(Run<EtcdMemberFiles>($"$other | Copy-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"), f => f.Changed > 0);
         DirectoryInfo none = Directory.CreateTempSubdirectory("etcdha-lab-");
         Session.Set("none", none.FullName);
-        Assert.Equal(3, Run<EtcdQuorum>("$other | Get-EtcdQuorum -StagingPath $none").Single().Members.Count);
+        Assert.Equal(3, Run<EtcdQuorum>("($other | Get-EtcdCluster -StagingPath $none -ThroughSsh -TimeoutSec 30).Quorum").Single().Members.Count);
         none.Delete(recursive: true);
 
         string recorded = Host.Root("find /var/log/sudo-io -type f -exec zcat -f {} +");

@@ -21,7 +21,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         EtcdMemberRemoval one = await RemoveConcurrentlyAsync(staging);
         Assert.Equal($"etcd on {one.Member.Name} ends; 2 of 3 serve then, quorum 2", one.QuorumEffect);
         Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
-        Assert.Equal([true], _session.Run("$topology | Get-EtcdQuorum -StagingPath $staging | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
+        Assert.Equal([true], _session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -TimeoutSec 30).Quorum | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
         ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");
         Assert.StartsWith("RemovalBreaksQuorum,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("QUORUM IS LOST", refused.Errors[0].ToString(), StringComparison.Ordinal);

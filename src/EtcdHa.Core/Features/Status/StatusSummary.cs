@@ -1,0 +1,108 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
+
+namespace EtcdHa.Core.Features.Status;
+
+/// <summary>Writes the status of one cluster for an operator. This is the default view of Get-EtcdCluster.</summary>
+internal static class StatusSummary
+{
+    /// <summary>The lines of the summary. Long lines are not wrapped.</summary>
+    public static IReadOnlyList<string> Of(EtcdClusterStatus cluster) =>
+    [
+        $"{cluster.Cluster}: {cluster.State}. {Quorum(cluster.Quorum)}",
+        "",
+        .. Columns([["Member", "Address", "Health", "Role", "Version"], .. Members(cluster.Quorum)]),
+        .. Section(null, Columns([.. Facts(cluster)])),
+        .. Section("Problems", cluster.Problems.Select(problem => $"  ! {problem}")),
+        .. Section("Advisories", cluster.Advisories.Select(advisory => $"  ! {advisory}")),
+        .. Section("Notes", cluster.Notes.Select(note => $"  - {note}")),
+        .. Section("Next steps", NextSteps(cluster).SelectMany(step => (string[])[$"  - {step.Text}", $"      {step.Command}"])),
+    ];
+
+    /// <summary>The number of healthy voters and the fault tolerance, as a sentence.</summary>
+    public static string Quorum(EtcdQuorum quorum)
+        => $"{quorum.Serving} of {ReportText.Counted(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
+            + (quorum.SpareFailures > 0 ? $" The cluster tolerates {ReportText.Counted(quorum.SpareFailures, "failure")}." : "");
+
+    private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
+    [
+        .. quorum.Members.OrderBy(m => m.Name, StringComparer.Ordinal).Select(m => (string[])
+        [
+            m.Name,
+            m.Member?.Address ?? string.Join(", ", m.PeerUrls),
+            m.Service == EtcdMemberService.Serving ? "healthy"
+                : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")
+                : m.Health is null ? "unknown" : "unreachable",
+            m.IsLearner ? "learner" : m.Health?.Role ?? "",
+            m.Health?.Version ?? "",
+        ]),
+        .. quorum.Topology.Members.Where(m => quorum.Members.All(listed => listed.Member?.Name != m.Name))
+            .Select(m => (string[])[m.Name, m.Address, "not a member", "", ""]),
+    ];
+
+    private static bool Answers(EtcdQuorumMember member) => member.Health?.MemberId is not null;
+
+    private static IEnumerable<string[]> Facts(EtcdClusterStatus cluster)
+    {
+        if (cluster is { DbSize: { } size, DbSizeQuota: { } quota })
+        {
+            yield return ["Database:", $"{EtcdHealthText.Size(size)} of {EtcdHealthText.Size(quota)}"];
+        }
+
+        if (cluster.CertificateNotAfter is { } expiry)
+        {
+            yield return ["First certificate expiry:", ReportText.Day(expiry)];
+        }
+
+        if (cluster.BackupSchedule?.LastBackup is { } scheduled)
+        {
+            yield return ["Last scheduled backup:", $"{ReportText.Moment(scheduled)} UTC"];
+        }
+
+        if (cluster.VerifiedBackup is { } verified)
+        {
+            yield return ["Last verified backup:", $"{ReportText.Moment(verified)} UTC"];
+        }
+    }
+
+    private static IEnumerable<(string Text, string Command)> NextSteps(EtcdClusterStatus cluster)
+    {
+        if (cluster.State is EtcdClusterState.NoQuorum or EtcdClusterState.Unknown)
+        {
+            yield return ("Check each member and its host:", "$topology | Get-EtcdMember");
+            yield return (
+                cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
+                "$topology | Get-EtcdRecoveryOption");
+
+            // The remaining commands need quorum.
+            yield break;
+        }
+
+        foreach (EtcdQuorumMember member in cluster.Quorum.Members.Where(m => m.Service != EtcdMemberService.Serving))
+        {
+            yield return ($"Find out why {member.Name} is not healthy:", "$topology | Get-EtcdMember");
+            if (member.Member is { Name: var name } && !Answers(member))
+            {
+                yield return (
+                    $"If the host of {name} is gone permanently, replace it:",
+                    $"$topology | Repair-EtcdMember -Member {name} -Address <new host>");
+            }
+        }
+
+        if (cluster.Alarms.Count > 0)
+        {
+            yield return ("Show the alarms and how to clear them:", "$topology | Get-EtcdAlarm");
+        }
+
+        if (cluster.CertificateNotAfter < cluster.Time + CertificateReview.Month)
+        {
+            yield return ("List the certificates and their expiry dates:", "$topology | Get-EtcdCertificate");
+        }
+    }
+
+    private static string[] Section(string? heading, IEnumerable<string> content)
+        => content.ToArray() is not { Length: > 0 } lines ? [] : heading is null ? ["", .. lines] : ["", heading, .. lines];
+
+    private static IEnumerable<string> Columns(string[][] rows) => rows.Select(
+        row => "  " + string.Join("  ", row.Select((cell, column) => cell.PadRight(rows.Max(other => other[column].Length)))).TrimEnd());
+}
