@@ -7,46 +7,46 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>How values look in the views of Views.xml. Not meant for scripts: they have the typed properties.</summary>
+/// <summary>Formats values for the views in Views.xml. Scripts should use the typed properties instead.</summary>
 public static class Display
 {
     private const string Planned = "Plan: ";
 
-    // A property left null takes its value from the topology or from OpenSSH; an empty cell would look like something missing.
+    // A null setting inherits its value from the topology or from OpenSSH. An empty cell would look like a missing value.
     private const string Default = "default";
 
-    /// <summary>A time as etcdctl prints it, with three or four digits: <c>12.1ms</c>, <c>1.23s</c>.</summary>
+    /// <summary>A duration in etcdctl's format, rounded to three or four digits: <c>12.1ms</c>, <c>1.23s</c>.</summary>
     public static string Took(TimeSpan time)
     {
         TimeSpan unit = time < TimeSpan.FromSeconds(1) ? TimeSpan.FromMicroseconds(100) : TimeSpan.FromMilliseconds(10);
         return EtcdHealthText.Duration(Math.Round(time / unit) * unit);
     }
 
-    /// <summary>A size as etcdctl prints it: <c>20 kB</c>; empty when it is not known.</summary>
+    /// <summary>A size in etcdctl's format, <c>20 kB</c>. Empty if unknown.</summary>
     public static string Bytes(long? bytes) => bytes is { } known ? EtcdHealthText.Size(known) : "";
 
-    /// <summary>A moment as a date in UTC, <c>2027-11-23</c>; empty when it is not known.</summary>
+    /// <summary>A date in UTC, <c>2027-11-23</c>. Empty if unknown.</summary>
     public static string Date(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "";
 
-    /// <summary>A moment to the second, <c>2026-11-26 10:42:27Z</c>; empty when it is not known.</summary>
+    /// <summary>A date and time in UTC, <c>2026-11-26 10:42:27Z</c>. Empty if unknown.</summary>
     public static string Moment(DateTimeOffset? time) => time?.UtcDateTime.ToString("u", CultureInfo.InvariantCulture) ?? "";
 
-    /// <summary>A time as kubeadm's files write it: <c>8760h</c>.</summary>
+    /// <summary>A duration in kubeadm's format: <c>8760h</c>.</summary>
     public static string Duration(TimeSpan time) => GoDuration.Format(time);
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of items.</summary>
     public static int Count(ICollection items) => items.Count;
 
-    /// <summary>Whose journal tells of a run: a member's name, or <c>workstation</c>.</summary>
+    /// <summary>The location of a journal: a member, a host, or <c>workstation</c>.</summary>
     public static string Where(EtcdRunJournal run) => run.Member?.Name ?? run.HostName ?? "workstation";
 
-    /// <summary>Whose a certificate is: a member's name, a control plane's host, or <c>workstation</c>.</summary>
+    /// <summary>The location of a certificate: a member, a control plane host, or <c>workstation</c>.</summary>
     public static string Where(EtcdFoundCertificate certificate) => certificate.Member?.Name ?? certificate.HostName ?? "workstation";
 
-    /// <summary>A measured value with three digits at most behind the point.</summary>
+    /// <summary>A measured value with at most three decimal places.</summary>
     public static string Measured(EtcdMeasurement row) => row.Value.ToString("0.###", CultureInfo.InvariantCulture);
 
-    /// <summary>Which of PowerShell's styles a value is shown in: Error, Warning, or none for what is as it should be.</summary>
+    /// <summary>The name of the $PSStyle.Formatting style for a value: Error, Warning, or empty for a normal value.</summary>
     public static string Tone(object value) => value switch
     {
         false or EtcdCheckSeverity.Error or EtcdPlanStepOutcome.Failed or EtcdRunOutcome.Failed or EtcdRunState.Failed
@@ -62,8 +62,8 @@ public static class Display
         _ => "",
     };
 
-    /// <summary>The colour of a line of a plan, by the sign it begins with; empty for none.</summary>
-    public static string Colour(string line) => line switch
+    /// <summary>The color of a line in a text view, chosen by the line's prefix. Empty for the default color.</summary>
+    public static string Color(string line) => line switch
     {
         ['w', 'a', 'r', 'n', 'i', 'n', 'g', ':', ..] or [' ', ' ', '~' or '>' or '!', ' ', ..] => "Yellow",
         [' ', ' ', '+', ' ', ..] or [' ', ' ', ' ', ' ', ' ', ' ', '+', ..] => "Green",
@@ -71,7 +71,7 @@ public static class Display
         _ => line.Contains("QUORUM IS LOST", StringComparison.Ordinal) ? "Red" : "",
     };
 
-    /// <summary>A value, or a list joined by commas; <c>default</c> when it is left to the topology or to OpenSSH.</summary>
+    /// <summary>A value or a comma-separated list, or <c>default</c> if the setting is not specified.</summary>
     public static string OrDefault(object? value) => value switch
     {
         null => Default,
@@ -80,16 +80,16 @@ public static class Display
         _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
     };
 
-    /// <summary>All items of a list, joined by commas. PowerShell itself would show the first four.</summary>
+    /// <summary>All items of a list, separated by commas. PowerShell would show only the first four.</summary>
     public static string Joined(IEnumerable? items) => string.Join(", ", items?.Cast<object>() ?? []);
 
-    /// <summary>kubeadm's name of an algorithm, <c>ECDSA-P256</c>; empty when it is none of kubeadm's.</summary>
+    /// <summary>kubeadm's name for an algorithm, <c>ECDSA-P256</c>. Empty if kubeadm does not support the algorithm.</summary>
     public static string Algorithm(EtcdKeyAlgorithm? algorithm) => algorithm?.KubeadmName() ?? "";
 
     /// <summary>The members with their addresses, <c>infra0=10.0.0.6, infra1=10.0.0.7</c>.</summary>
     public static string Members(EtcdTopology topology) => Joined(topology.Members.Select(m => $"{m.Name}={m.Address}"));
 
-    /// <summary>The image the manifests will name, with the defaults filled in; empty when the Kubernetes version is not known.</summary>
+    /// <summary>The full name of the etcd image. Empty if the Kubernetes version is unknown.</summary>
     public static string Image(EtcdTopology topology)
     {
         try
@@ -98,16 +98,16 @@ public static class Display
         }
         catch (EtcdTopologyException)
         {
-            // A record a script changed by hand: looking at it must not fail; the next cmdlet says what is wrong.
+            // A script can make a topology invalid. The view must still work, and the next cmdlet reports the error.
             return "";
         }
     }
 
-    /// <summary>The initial-cluster-token, or what its absence means.</summary>
+    /// <summary>The initial-cluster-token, or an explanation if there is none.</summary>
     public static string Token(EtcdTopology topology) => topology.InitialClusterToken
-            ?? (topology.IsTokenGenerated ? "(made up by New-EtcdKubeadmConfig)" : "(none: etcd's constant, etcd-cluster)");
+            ?? (topology.IsTokenGenerated ? "(will be generated by New-EtcdKubeadmConfig)" : "(not set; etcd uses its default, etcd-cluster)");
 
-    /// <summary>The SSH settings that are given; <c>default</c> when none is.</summary>
+    /// <summary>The specified SSH settings, or <c>default</c> if there are none.</summary>
     public static string Ssh(EtcdSshSettings settings)
     {
         (string Name, object? Value)[] all =
@@ -130,17 +130,18 @@ public static class Display
         return given.Length == 0 ? Default : given;
     }
 
-    /// <summary>What rows of files, checks and differences are grouped by: the member and its host, <c>infra0
-    /// (ubuntu@10.0.0.6)</c>.</summary>
+    /// <summary>The group heading for files and differences, <c>infra0 (ubuntu@10.0.0.6)</c>.</summary>
     public static string Group(EtcdMemberResult row) => row switch
     {
-        EtcdHostCheck check => $"{check.Member} ({check.HostName})",
         EtcdFileCheck file => $"{file.Member} ({file.HostName})",
         EtcdDifference difference => $"{difference.Member} ({difference.HostName})",
         _ => row.Member.Name,
     };
 
-    /// <summary>The folder a certificate's name is relative to: the member's certificates directory.</summary>
+    /// <summary>The group heading for backups.</summary>
+    public static string Group(EtcdBackup backup) => backup.Cluster;
+
+    /// <summary>The group heading for certificates: the folder that the certificate's name is relative to.</summary>
     public static string Group(EtcdCertificate certificate)
     {
         string? folder = certificate.Path;
@@ -152,49 +153,65 @@ public static class Display
         return folder ?? "";
     }
 
-    /// <summary>The lines of a plan to read before it is run.</summary>
+    /// <summary>The lines of a plan.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan) => PlanText.Of(plan).Split('\n');
 
-    /// <summary>The details of an operation, in one list for each type, because a table shows only one type.</summary>
-    public static object[][] DetailsByType(EtcdOperation operation)
-        => [.. operation.Details.GroupBy(detail => detail.GetType(), (_, details) => details.ToArray())];
-
-    /// <summary>What was planned, in a line.</summary>
+    /// <summary>A one-line summary of the plan of a run.</summary>
     public static string Summary(EtcdRun run)
     {
         string summary = run.Plan.Summary;
         return summary.StartsWith(Planned, StringComparison.Ordinal) ? summary[Planned.Length..] : summary;
     }
 
-    /// <summary>A step, <c>infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>, with why it did not come to be.</summary>
+    /// <summary>A step, <c>infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>, followed by the error if the step failed.</summary>
     public static string StepAndError(EtcdPlanStepResult result)
         => result.Outcome == EtcdPlanStepOutcome.Failed ? $"{result.Step}: {result.Error}" : $"{result.Step}";
 
-    /// <summary>How many steps of a run ended how: <c>69 Done, 1 Failed</c>.</summary>
+    /// <summary>The number of steps for each outcome: <c>69 Done, 1 Failed</c>.</summary>
     public static string StepCounts(EtcdRun run)
         => run.Steps.Count == 0 ? "none"
             : Joined(run.Steps.GroupBy(s => s.Outcome).OrderBy(g => g.Key).Select(g => $"{g.Count()} {g.Key}"));
 
-    /// <summary>How many files of a run are right: <c>36 of 36 right</c>.</summary>
-    public static string FileCounts(EtcdRun run) => $"{run.Files.Count(f => f.Passed)} of {run.Files.Count} right";
+    /// <summary>The number of valid files: <c>36 of 36 valid</c>.</summary>
+    public static string FileCounts(EtcdRun run) => $"{run.Files.Count(f => f.Passed)} of {run.Files.Count} valid";
 
-    /// <summary>How many endpoints of a run are healthy: <c>3 of 3 healthy</c>.</summary>
+    /// <summary>The number of healthy endpoints: <c>3 of 3 healthy</c>.</summary>
     public static string HealthCounts(EtcdRun run) => $"{run.Health.Count(h => h.Healthy)} of {run.Health.Count} healthy";
 
-    /// <summary>What was found and, on a line of its own where something is to be done, what.</summary>
+    /// <summary>The finding, followed by the remedy for a warning or an error.</summary>
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
     /// <inheritdoc cref="FindingAndRemedy(EtcdHostCheck)"/>
     public static string UpdateFinding(EtcdUpdateCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
+    /// <summary>The reason for a member's state, followed by the remedy.</summary>
+    public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, member.Remedy);
+
+    /// <summary>The meaning of an alarm, followed by the remedy.</summary>
+    public static string MeaningAndRemedy(EtcdAlarm alarm) => TwoLines(alarm.Meaning, alarm.Remedy);
+
+    /// <summary>The explanation of a decision, followed by the remedy.</summary>
+    public static string TextAndRemedy(EtcdQuorumDecision decision) => TwoLines(decision.Text, decision.Remedy);
+
+    /// <summary>The path or unit, followed by the reason for the change.</summary>
+    public static string TargetAndReason(EtcdStepResult step) => TwoLines(step.Target, step.Reason);
+
+    /// <inheritdoc cref="TargetAndReason"/>
+    public static string PlannedTargetAndReason(EtcdPlanStep step) => TwoLines(step.Target, step.Reason);
+
+    /// <summary>The path of a snapshot, followed by its defects.</summary>
+    public static string PathAndFindings(EtcdSnapshot snapshot) => TwoLines(snapshot.Path, Joined(snapshot.Findings));
+
+    /// <summary>The command, followed by the step that did not complete.</summary>
+    public static string CommandAndStep(EtcdRunJournal run) => TwoLines(run.Command, run.StepInFlight?.ToString() ?? "");
+
+    /// <summary>The distinct results of the probes: <c>new CA accepted, old CA rejected</c>.</summary>
+    public static string Probes(IEnumerable<EtcdAuthorityProbe> probes)
+        => Joined(probes.Select(p => $"{(p.IsStaying ? "new" : "old")} CA {(p.IsAccepted ? "accepted" : "rejected")}").Distinct());
+
     private static string FindingAndRemedy(EtcdCheckSeverity severity, string finding, string remedy)
-        => severity < EtcdCheckSeverity.Warning || remedy.Length == 0 ? finding : $"{finding}\n> {remedy}";
+        => TwoLines(finding, severity < EtcdCheckSeverity.Warning ? "" : remedy);
 
-    /// <summary>Why a member is as it is and, on a line of its own, the cmdlet that mends it.</summary>
-    public static string ReasonAndRemedy(EtcdMemberStatus member)
-        => member.Remedy.Length == 0 ? member.Reason : $"{member.Reason}\n> {member.Remedy}";
-
-    /// <summary>The command that ran and, on a line of its own where a step was begun and not ended well, the step: a narrow window would
-    /// drop a column of its own.</summary>
-    public static string CommandAndStep(EtcdRunJournal run) => run.StepInFlight is { } step ? $"{run.Command}\n> {step}" : run.Command;
+    // Two free texts share the last column, because PowerShell would drop a second wide column.
+    private static string TwoLines(string first, string second) => second.Length == 0 ? first : $"{first}\n> {second}";
 }

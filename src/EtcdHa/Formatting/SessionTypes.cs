@@ -1,13 +1,11 @@
 using System.Management.Automation.Runspaces;
-using System.Xml.Linq;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>What a session is told of the module's types beside their views.</summary>
+/// <summary>Registers the extended type data of the module's types.</summary>
 internal static class SessionTypes
 {
-    // The names that lists had before they were plural: scripts that use them go on working. They are hidden, and so in no table, CSV or
-    // JSON.
+    // Former names of list properties, kept as aliases for existing scripts. Hidden aliases do not appear in tables, CSV or JSON.
     private static readonly (Type Type, string Former, string Name)[] FormerNames =
     [
         (typeof(EtcdTopology), "ExtraArg", nameof(EtcdTopology.ExtraArgs)),
@@ -30,18 +28,18 @@ internal static class SessionTypes
         (typeof(EtcdExternalConfig), "Endpoint", nameof(EtcdExternalConfig.Endpoints)),
     ];
 
-    /// <summary>Tells the runspace; a types file would be refused where the module was imported before from another
-    /// folder.</summary>
+    /// <summary>Adds the type data to the current runspace.</summary>
+    /// <remarks>A types file would fail to load if the module had already been imported from another folder.</remarks>
     public static void Add()
     {
-        // By its public type: to find it by name PowerShell would import its module first, which takes as long as all of ours.
+        // Calling Update-TypeData by name would import its module, which would double the import time of EtcdHa.
         if (Type.GetType("Microsoft.PowerShell.Commands.UpdateTypeDataCommand, Microsoft.PowerShell.Commands.Utility") is not { } cmdlet)
         {
-            // A host of its own, without PowerShell's utilities.
+            // A custom PowerShell host may not include the utility cmdlets.
             return;
         }
 
-        Dictionary<string, TypeData> types = ListedProperties();
+        Dictionary<string, TypeData> types = [];
         foreach ((Type type, string former, string name) in FormerNames)
         {
             types.TryAdd(type.FullName!, new TypeData(type));
@@ -51,17 +49,5 @@ internal static class SessionTypes
         using PowerShell shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
         shell.AddCommand(new CmdletInfo("Update-TypeData", cmdlet))
             .AddParameter("TypeData", types.Values.ToArray()).AddParameter("Force").Invoke();
-    }
-
-    // Where a line gives several types, PowerShell shows all but the first as lists: of what their own views show.
-    private static Dictionary<string, TypeData> ListedProperties()
-    {
-        using Stream views = typeof(SessionTypes).Assembly.GetManifestResourceStream("EtcdHa.Formatting.Views.xml")!;
-        return XDocument.Load(views).Root!.Elements().Where(view => view.HasElements && view.Attribute("View") is null).ToDictionary(
-            view => "EtcdHa." + view.Attribute("Type")!.Value,
-            view => new TypeData("EtcdHa." + view.Attribute("Type")!.Value)
-            {
-                DefaultDisplayPropertySet = new PropertySetData(view.Elements("Column").Select(column => column.Value)),
-            });
     }
 }

@@ -1,17 +1,17 @@
 <?xml version="1.0" encoding="utf-8"?>
 <!--
-  What PowerShell shows of each type; Views.xslt makes EtcdHa.Format.ps1xml of it.
+  The default views of the output types. The build transforms this file with Views.xslt into EtcdHa.Format.ps1xml.
+  The first view of a type is its default. No view applies to Format-List, which therefore shows all properties.
 
-  Every column is a property of that name, so that what is seen can be asked for. What matters most comes first, as PowerShell leaves out the
-  last columns where a window is narrow.
+  A table must fit 100 columns. PowerShell narrows or drops the last columns first, so free text belongs in the last column.
 
-  Table   rows of a type; Format-List shows the same properties. Group: what rows are grouped by. View: a name for Format-Table -View.
-          Wrap: the last column breaks its lines.
-  Column  a property. As: the function of Display.cs that says its value; Row: one that is given the whole row. Tone: colour where it is bad.
-          Width: fixed, for rows that are shown while they come.
-          What came out of Export-Clixml, a job or remoting has no row or value for these functions: its property is shown as it is.
-  List    one object, a property a line. Optional: only where it has a value.
-  Text    lines of text.
+  Table   One row per object. Group: the label of the group headings. View: the name for Format-Table -View. Wrap: wraps long cells.
+  List    One line per property.
+  Text    A script that returns lines of text.
+  Column  The name of a property, which is also the header.
+          Label: a different header. As: the method of Display.cs that formats the value. Row: a method that receives the whole object.
+          Tone: colors errors and warnings. Width: a fixed width, so that rows appear as they arrive. Optional: omitted if empty.
+          Deserialized objects (Import-Clixml, jobs, remoting) cannot be passed to these methods, so their values are shown unformatted.
 -->
 <Views>
   <Table Type="EtcdMember">
@@ -104,15 +104,14 @@
     <Column As="Algorithm">KeyAlgorithm</Column>
     <Column As="Joined">SubjectAlternativeName</Column>
   </Table>
-  <!-- Sorted by what ends first, and so not grouped. -->
-  <Table Type="EtcdFoundCertificate" Wrap="true">
+  <!-- Not grouped, because the rows are sorted by expiry date. -->
+  <Table Type="EtcdFoundCertificate">
     <Column As="Date">NotAfter</Column>
     <Column Align="Right">DaysLeft</Column>
     <Column Tone="true">State</Column>
     <Column Row="Where">Member</Column>
     <Column>Source</Column>
     <Column>Name</Column>
-    <Column As="Joined">Findings</Column>
   </Table>
   <Table Type="EtcdCertificateRenewal">
     <Column>Member</Column>
@@ -137,16 +136,14 @@
     <Column>IncludesCaKey</Column>
     <Column As="Took" Align="Right">Duration</Column>
   </Table>
-  <Table Type="EtcdStepResult">
+  <Table Type="EtcdStepResult" Wrap="true">
     <Column>Change</Column>
     <Column>Action</Column>
-    <Column>Target</Column>
     <Column>Mode</Column>
-    <Column>Reason</Column>
+    <Column Row="TargetAndReason">Target</Column>
   </Table>
   <Table Type="EtcdMemberRemoval" Wrap="true">
     <Column>Member</Column>
-    <Column>HostName</Column>
     <Column>Status</Column>
     <Column Align="Right">Changed</Column>
     <Column>WasRunning</Column>
@@ -182,7 +179,7 @@
     <Column>Member</Column>
     <Column>Status</Column>
     <Column>MemberId</Column>
-    <Column Align="Right">Serving</Column>
+    <Column Align="Right" Label="Healthy">Serving</Column>
     <Column Align="Right">Voters</Column>
     <Column As="Took" Align="Right">Duration</Column>
   </Table>
@@ -193,46 +190,40 @@
     <Column Align="Right">Lag</Column>
     <Column>Version</Column>
     <Column Row="ReasonAndRemedy">Reason</Column>
-    <Column>Container</Column>
-    <Column>MemberId</Column>
   </Table>
-  <Table Type="EtcdClusterRestore" Wrap="true">
+  <List Type="EtcdClusterRestore">
     <Column>Source</Column>
-    <Column Align="Right">RestoredRevision</Column>
-    <Column Align="Right">NewestKnownRevision</Column>
-    <Column Align="Right">Revision</Column>
-    <Column Align="Right">Serving</Column>
-    <Column Align="Right">Voters</Column>
-    <Column As="Took" Align="Right">Duration</Column>
-  </Table>
-  <Table Type="EtcdRecoveryOption" Wrap="true">
-    <Column>Way</Column>
-    <Column>Source</Column>
-    <Column>Loses</Column>
-    <Column Align="Right">Term</Column>
-    <Column Align="Right">Index</Column>
+    <Column>ClusterId</Column>
+    <Column Optional="true">RestoredRevision</Column>
+    <Column>NewestKnownRevision</Column>
+    <Column>Revision</Column>
+    <Column As="Took">Duration</Column>
+  </List>
+  <Text Type="EtcdRecoveryOption">$_ -is [EtcdHa.EtcdRecoveryOption] ? [EtcdHa.Formatting.TextViews]::RecoveryOption($_) : "$_"</Text>
+  <Table Type="EtcdRecoveryOption" View="Table" Wrap="true">
+    <Column Align="Right">Number</Column>
+    <Column Label="Method">Way</Column>
     <Column Align="Right">Revision</Column>
     <Column As="Moment">WrittenAt</Column>
-    <Column>Has</Column>
+    <Column>Source</Column>
   </Table>
   <Table Type="EtcdAuthorityUpdate" Wrap="true">
     <Column>Pass</Column>
     <Column>Member</Column>
     <Column>Status</Column>
     <Column As="Took" Align="Right">Duration</Column>
-    <Column As="Joined">Probes</Column>
+    <Column As="Probes">Probes</Column>
   </Table>
   <Table Type="EtcdAuthorityProbe">
     <Column>Url</Column>
-    <Column>IsStaying</Column>
+    <Column Label="IsNewCa">IsStaying</Column>
     <Column>IsAccepted</Column>
   </Table>
   <Table Type="EtcdAlarm" Wrap="true">
     <Column>Member</Column>
     <Column>MemberId</Column>
     <Column Tone="true">Alarm</Column>
-    <Column>Meaning</Column>
-    <Column>Remedy</Column>
+    <Column Row="MeaningAndRemedy">Meaning</Column>
   </Table>
   <Table Type="EtcdDataComparison" Wrap="true">
     <Column>Name</Column>
@@ -244,38 +235,38 @@
   </Table>
   <Table Type="EtcdQuorumDecision" Wrap="true">
     <Column>Step</Column>
-    <Column>Member</Column>
+    <Column As="Joined">Member</Column>
     <Column Tone="true">Verdict</Column>
-    <Column Align="Right">Staying</Column>
+    <Column Align="Right" Label="Remaining">Staying</Column>
     <Column Align="Right">Quorum</Column>
-    <Column>Text</Column>
-    <Column>Remedy</Column>
+    <Column Row="TextAndRemedy">Text</Column>
   </Table>
   <Table Type="EtcdQuorumMember" Wrap="true">
     <Column>Name</Column>
-    <Column Tone="true">Service</Column>
+    <Column Tone="true" Label="Health">Service</Column>
     <Column>IsLeader</Column>
     <Column>IsLearner</Column>
-    <Column As="Joined">PeerUrls</Column>
+    <Column>Id</Column>
     <Column>Reason</Column>
   </Table>
-  <Table Type="EtcdClusterStatus" Wrap="true">
+  <Text Type="EtcdClusterStatus">$_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.TextViews]::Cluster($_) : "$_"</Text>
+  <Table Type="EtcdClusterStatus" View="Table">
     <Column>Cluster</Column>
     <Column Tone="true">State</Column>
     <Column Align="Right">Healthy</Column>
     <Column Align="Right">Voters</Column>
-    <Column>Leader</Column>
-    <Column>Reason</Column>
-    <Column Align="Right">SpareFailures</Column>
     <Column As="Joined">Versions</Column>
-    <Column As="Date">CertificateNotAfter</Column>
-    <Column As="Date">VerifiedBackup</Column>
+    <Column As="Date" Label="CertExpiry">CertificateNotAfter</Column>
+    <Column>Reason</Column>
   </Table>
   <List Type="EtcdQuorum">
-    <Column>Summary</Column>
-    <Column As="Joined">Members</Column>
+    <Column Tone="true">HasQuorum</Column>
+    <Column>Voters</Column>
+    <Column Label="Healthy">Serving</Column>
+    <Column>Quorum</Column>
+    <Column Label="FaultTolerance">SpareFailures</Column>
     <Column>Leader</Column>
-    <Column>SpareFailures</Column>
+    <Column As="Joined">Members</Column>
     <Column As="Joined" Optional="true">Problems</Column>
   </List>
   <Table Type="EtcdRunJournal" Wrap="true">
@@ -283,11 +274,11 @@
     <Column Tone="true">State</Column>
     <Column As="Moment">StartedAt</Column>
     <Column>Owner</Column>
-    <Column As="Count" Align="Right">Steps</Column>
     <Column Row="CommandAndStep">Command</Column>
   </Table>
-  <Table Type="EtcdHostCheck" Group="Member" Wrap="true">
+  <Table Type="EtcdHostCheck" Wrap="true">
     <Column Tone="true">Severity</Column>
+    <Column>Member</Column>
     <Column>Check</Column>
     <Column Row="FindingAndRemedy">Finding</Column>
   </Table>
@@ -338,14 +329,11 @@
     <Column>MemberId</Column>
     <Column>ClusterId</Column>
     <Column>ClientUrl</Column>
-    <Column>PeerUrl</Column>
   </Table>
-  <Table Type="EtcdBackup" Wrap="true">
+  <Table Type="EtcdBackup" Group="Cluster" Wrap="true">
     <Column As="Moment">Time</Column>
-    <Column>Cluster</Column>
     <Column Tone="true">IsVerified</Column>
     <Column Tone="true">IsComplete</Column>
-    <Column Align="Right">Revision</Column>
     <Column As="Bytes" Align="Right">Length</Column>
     <Column>Path</Column>
   </Table>
@@ -365,16 +353,13 @@
   </Table>
   <Table Type="EtcdSnapshot" Wrap="true">
     <Column Tone="true">Integrity</Column>
-    <Column Tone="true">LiveProof</Column>
+    <Column Tone="true" Label="LiveCheck">LiveProof</Column>
     <Column>Boot</Column>
     <Column Align="Right">Revision</Column>
-    <Column Align="Right">Keys</Column>
     <Column As="Bytes" Align="Right">Length</Column>
-    <Column As="Joined">Findings</Column>
-    <Column>Path</Column>
+    <Column Row="PathAndFindings">Path</Column>
   </Table>
   <Table Type="EtcdStaging" Wrap="true">
-    <Column>Topology</Column>
     <Column>HasCaKey</Column>
     <Column>HasMemberKeys</Column>
     <Column>SnapshotCount</Column>
@@ -392,20 +377,16 @@
     <Column>Role</Column>
     <Column>Error</Column>
   </Table>
-  <!-- What etcdctl endpoint status shows. -->
+  <!-- The main columns of etcdctl endpoint status. -->
   <Table Type="EtcdEndpointHealth" View="Status">
     <Column>Member</Column>
     <Column>Version</Column>
     <Column>Role</Column>
-    <Column As="Joined">Alarms</Column>
     <Column As="Bytes" Align="Right">DbSize</Column>
+    <Column As="Bytes" Align="Right">DbSizeInUse</Column>
     <Column Align="Right">RaftTerm</Column>
     <Column Align="Right">RaftIndex</Column>
-    <Column>MemberId</Column>
-    <Column Align="Right">RaftAppliedIndex</Column>
-    <Column As="Bytes" Align="Right">DbSizeInUse</Column>
-    <Column As="Bytes" Align="Right">DbSizeQuota</Column>
-    <Column>Error</Column>
+    <Column As="Joined">Alarms</Column>
   </Table>
   <Table Type="EtcdStaticPodManifest" Wrap="true">
     <Column>Member</Column>
@@ -424,15 +405,14 @@
     <Column>Phase</Column>
     <Column>Member</Column>
     <Column>Change</Column>
-    <Column>Target</Column>
-    <Column>Reason</Column>
+    <Column Row="PlannedTargetAndReason">Target</Column>
   </Table>
   <Table Type="EtcdPlanStepResult" Wrap="true">
     <Column Width="11" Tone="true">Outcome</Column>
     <Column Width="8" As="Took" Align="Right">Duration</Column>
     <Column Row="StepAndError">Step</Column>
   </Table>
-  <Text Type="EtcdOperation">"$_"; if ($_ -is [EtcdHa.EtcdOperation]) { [EtcdHa.Formatting.Display]::DetailsByType($_).ForEach({ ($_ | Out-String).TrimEnd() -split '\r?\n' }) }</Text>
+  <Text Type="EtcdOperation">$_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, { ($args[0] | Out-String -Width 100).Trim("`r`n".ToCharArray()) }) : "$_"</Text>
   <Table Type="EtcdPhase" Wrap="true">
     <Column>Id</Column>
     <Column Tone="true">Outcome</Column>

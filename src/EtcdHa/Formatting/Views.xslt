@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="utf-8"?>
-<!-- Makes PowerShell's format file of Views.xml. -->
+<!-- Transforms Views.xml into a PowerShell format file. -->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform">
   <xsl:output indent="yes" />
   <xsl:variable name="display">[EtcdHa.Formatting.Display]::</xsl:variable>
@@ -17,7 +17,7 @@
       <xsl:call-template name="head" />
       <xsl:if test="@Group">
         <GroupBy>
-          <ScriptBlock><xsl:value-of select="concat('$_ -is [EtcdHa.', @Type, '] ? ', $display, 'Group($_) : $_.Member')" /></ScriptBlock>
+          <ScriptBlock><xsl:value-of select="concat('$_ -is [EtcdHa.', @Type, '] ? ', $display, 'Group($_) : $_.', @Group)" /></ScriptBlock>
           <Label><xsl:value-of select="@Group" /></Label>
         </GroupBy>
       </xsl:if>
@@ -26,7 +26,7 @@
         <TableHeaders>
           <xsl:for-each select="Column">
             <TableColumnHeader>
-              <Label><xsl:value-of select="." /></Label>
+              <Label><xsl:call-template name="label" /></Label>
               <xsl:if test="@Width"><Width><xsl:value-of select="@Width" /></Width></xsl:if>
               <xsl:if test="@Align"><Alignment><xsl:value-of select="@Align" /></Alignment></xsl:if>
             </TableColumnHeader>
@@ -46,26 +46,52 @@
     </View>
   </xsl:template>
 
+  <!-- A custom view that looks like a list. Format-List would use a real list view, and show only its properties. -->
   <xsl:template match="List">
+    <xsl:variable name="width">
+      <xsl:for-each select="Column">
+        <xsl:sort select="string-length(@Label | self::*[not(@Label)])" data-type="number" order="descending" />
+        <xsl:if test="position() = 1"><xsl:value-of select="string-length(@Label | self::*[not(@Label)])" /></xsl:if>
+      </xsl:for-each>
+    </xsl:variable>
     <View>
       <xsl:call-template name="head" />
-      <ListControl>
-        <ListEntries>
-          <ListEntry>
-            <ListItems>
+      <CustomControl>
+        <CustomEntries>
+          <CustomEntry>
+            <CustomItem>
               <xsl:for-each select="Column">
-                <ListItem>
+                <xsl:variable name="label"><xsl:call-template name="label" /></xsl:variable>
+                <ExpressionBinding>
                   <xsl:if test="@Optional">
                     <ItemSelectionCondition><ScriptBlock>$_.<xsl:value-of select="." /></ScriptBlock></ItemSelectionCondition>
                   </xsl:if>
-                  <Label><xsl:value-of select="." /></Label>
-                  <xsl:call-template name="value" />
-                </ListItem>
+                  <ScriptBlock>$_</ScriptBlock>
+                  <CustomControl>
+                    <CustomEntries>
+                      <CustomEntry>
+                        <CustomItem>
+                          <Frame>
+                            <LeftIndent><xsl:value-of select="$width + 3" /></LeftIndent>
+                            <FirstLineHanging><xsl:value-of select="$width + 3" /></FirstLineHanging>
+                            <CustomItem>
+                              <ExpressionBinding>
+                                <ScriptBlock>'<xsl:value-of select="$label" />'.PadRight(<xsl:value-of select="$width" />) + ' : '</ScriptBlock>
+                              </ExpressionBinding>
+                              <ExpressionBinding><xsl:call-template name="value" /></ExpressionBinding>
+                              <NewLine />
+                            </CustomItem>
+                          </Frame>
+                        </CustomItem>
+                      </CustomEntry>
+                    </CustomEntries>
+                  </CustomControl>
+                </ExpressionBinding>
               </xsl:for-each>
-            </ListItems>
-          </ListEntry>
-        </ListEntries>
-      </ListControl>
+            </CustomItem>
+          </CustomEntry>
+        </CustomEntries>
+      </CustomControl>
     </View>
   </xsl:template>
 
@@ -84,7 +110,7 @@
                     <CustomEntry>
                       <CustomItem>
                         <ExpressionBinding>
-                          <ScriptBlock>$c = <xsl:value-of select="$display" />Colour($_); if ($c) { $PSStyle.Foreground.$c + $_ + $PSStyle.Reset } else { $_ }</ScriptBlock>
+                          <ScriptBlock>$c = <xsl:value-of select="$display" />Color($_); if ($c) { $PSStyle.Foreground.$c + $_ + $PSStyle.Reset } else { $_ }</ScriptBlock>
                         </ExpressionBinding>
                         <NewLine />
                       </CustomItem>
@@ -97,6 +123,10 @@
         </CustomEntries>
       </CustomControl>
     </View>
+  </xsl:template>
+
+  <xsl:template name="label">
+    <xsl:value-of select="@Label | self::*[not(@Label)]" />
   </xsl:template>
 
   <xsl:template name="head">
@@ -116,7 +146,7 @@
         <xsl:when test="@As"><xsl:value-of select="concat($display, @As, '($_.', ., ')')" /></xsl:when>
       </xsl:choose>
     </xsl:variable>
-    <xsl:variable name="said">
+    <xsl:variable name="text">
       <xsl:choose>
         <xsl:when test="@Row or @As"><xsl:value-of select="concat('($_ -is [EtcdHa.', ../@Type, '] ? ', $computed, ' : $_.', ., ')')" /></xsl:when>
         <xsl:otherwise>$_.<xsl:value-of select="." /></xsl:otherwise>
@@ -124,9 +154,9 @@
     </xsl:variable>
     <xsl:choose>
       <xsl:when test="@Tone">
-        <ScriptBlock>$t = <xsl:value-of select="concat($display, 'Tone($_.', ., ')')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$said" /> + $PSStyle.Reset } else { <xsl:value-of select="$said" /> }</ScriptBlock>
+        <ScriptBlock>$t = <xsl:value-of select="concat($display, 'Tone($_.', ., ')')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$text" /> + $PSStyle.Reset } else { <xsl:value-of select="$text" /> }</ScriptBlock>
       </xsl:when>
-      <xsl:when test="@Row or @As"><ScriptBlock><xsl:value-of select="$said" /></ScriptBlock></xsl:when>
+      <xsl:when test="@Row or @As"><ScriptBlock><xsl:value-of select="$text" /></ScriptBlock></xsl:when>
       <xsl:otherwise><PropertyName><xsl:value-of select="." /></PropertyName></xsl:otherwise>
     </xsl:choose>
   </xsl:template>

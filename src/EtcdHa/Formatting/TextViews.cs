@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Features.Status;
+
+namespace EtcdHa.Formatting;
+
+/// <summary>Writes the lines of the text views in Views.xml. Scripts should use the typed properties instead.</summary>
+public static partial class TextViews
+{
+    // PowerShell wraps a line that fills the last column of a window that is 100 columns wide.
+    private const int Width = 99;
+
+    /// <summary>The summary of a cluster.</summary>
+    public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster) => [.. StatusSummary.Of(cluster).SelectMany(Wrap)];
+
+    /// <summary>One entry of the numbered list: what to do, which data is lost, and the command.</summary>
+    public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option)
+    {
+        if (option.Way == EtcdRecoveryWay.None)
+        {
+            return [.. Wrap($"-  Not usable: {option.Source}"), .. Field("Reason", option.Has)];
+        }
+
+        string?[] found =
+        [
+            option.Has,
+            option.Revision is { } revision ? string.Create(CultureInfo.InvariantCulture, $"revision {revision}") : null,
+            option.WrittenAt is { } time ? $"written {Display.Moment(time)}" : null,
+        ];
+        return
+        [
+            .. Wrap($"{option.Number}. {option.Description}"),
+            .. Field("Found", string.Join(", ", found.OfType<string>())),
+            .. Field("Data loss", option.Loses.Length > 0 ? option.Loses : "None"),
+
+            // The command is not wrapped here, so that it can be copied from a wide window.
+            .. option.Command.Length > 0 ? [$"   Command:    {option.Command}"] : Array.Empty<string>(),
+        ];
+    }
+
+    /// <summary>The outcome of an operation, its details, its errors, and the state of the cluster afterwards.</summary>
+    /// <param name="operation">The operation.</param>
+    /// <param name="format">Formats details of one type with their default view. A table can show only one type.</param>
+    public static IReadOnlyList<string> Operation(EtcdOperation operation, Func<object[], string> format) =>
+    [
+        $"{operation} ({Display.Took(operation.Duration)})",
+        .. operation.Details.GroupBy(detail => detail.GetType())
+            .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Split('\n').Select(line => line.TrimEnd()).Prepend("")),
+        .. operation.Errors.Count > 0 ? ["", "Errors"] : Array.Empty<string>(),
+        .. operation.Errors.SelectMany(error => Wrap($"  ! {error.Message} {error.RecommendedAction}".TrimEnd())),
+        .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),
+    ];
+
+    private static IEnumerable<string> Field(string label, string text) => Wrap($"   {label + ":",-12}", text);
+
+    private static IEnumerable<string> Wrap(string line)
+    {
+        string prefix = ListPrefix().Match(line).Value;
+        return Wrap(prefix, line[prefix.Length..]);
+    }
+
+    // PowerShell's own wrapping would not indent the continuation lines.
+    private static IEnumerable<string> Wrap(string prefix, string text)
+    {
+        int width = Width - prefix.Length;
+        while (text.Length > width && text.LastIndexOf(' ', width) is > 0 and int space)
+        {
+            yield return prefix + text[..space];
+            (prefix, text) = (new string(' ', prefix.Length), text[(space + 1)..]);
+        }
+
+        yield return prefix + text;
+    }
+
+    [GeneratedRegex(@"^ *(([!-]|\d+\.) +)?")]
+    private static partial Regex ListPrefix();
+}
