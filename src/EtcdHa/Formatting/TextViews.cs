@@ -31,7 +31,7 @@ public static partial class TextViews
         [
             .. Wrap($"{option.Number}. {option.Description}"),
             .. Field("Found", string.Join(", ", found.OfType<string>())),
-            .. Field("Data loss", option.Loses.Length > 0 ? option.Loses : "None"),
+            .. Field("Data loss", option.Loses.Length > 0 ? option.Loses : "none"),
 
             // The command is not wrapped here, so that it can be copied from a wide window.
             .. option.Command.Length > 0 ? [$"   Command:    {option.Command}"] : Array.Empty<string>(),
