@@ -86,4 +86,7 @@ public enum EtcdHostCheckKind
 
     /// <summary>The manifest folder has no other files. The kubelet runs every manifest in the folder.</summary>
     ManifestFolder,
+
+    /// <summary>Not a check: one row that stands for all checks that passed on a host. Its value is their number.</summary>
+    Summary,
 }

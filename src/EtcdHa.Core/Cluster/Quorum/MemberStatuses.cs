@@ -81,7 +81,7 @@ internal static class MemberStatuses
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
             Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
-            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host),
+            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host, view.Quorum.HasQuorum == true),
         };
     }
 
@@ -131,10 +131,14 @@ internal static class MemberStatuses
         return log.Length == 0 ? why : $"{why} (etcd's log: {log})";
     }
 
-    private static string RemedyOf(EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host) => state switch
+    private static string RemedyOf(
+        EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, bool hasQuorum) => state switch
     {
         EtcdMemberState.Serving => "",
-        EtcdMemberState.Unknown => "Make the member's client port or its host reachable from this computer.",
+        EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
+            + (hasQuorum ? $"permanently, run Repair-EtcdMember -Member {name} -Address <new host>."
+                : "permanently, run Get-EtcdRecoveryOption."),
+        EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
         EtcdMemberState.Stopped => $"Run Start-EtcdMember -Member {name} to start the member.",
         EtcdMemberState.Learning => $"Run Repair-EtcdMember -Member {name} to promote the learner once it has caught up.",
         EtcdMemberState.NotStarted or EtcdMemberState.FailsToJoin

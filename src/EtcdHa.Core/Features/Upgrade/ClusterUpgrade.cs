@@ -167,7 +167,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                     $"That member gets etcd {Next} first. The others follow once it is healthy.")
             : Row(
                 EtcdUpdateCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
-                "Repair the cluster first. Run Get-EtcdQuorum and Test-EtcdClusterHealth for details.");
+                "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(

@@ -262,7 +262,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
         {
             Context.Events.Warning(
-                $"All members run the image {hop.ImageTag}, but the cluster version does not match yet. Run Get-EtcdQuorum for details.");
+                $"All members run the image {hop.ImageTag}, but the cluster version does not match yet. Run Get-EtcdCluster for details.");
             isDone = hop == upgrade.Hops[^1];
         }
 

@@ -40,7 +40,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Measure the disk latency</summary>
-/// <code>$topology | Test-EtcdHost | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
+/// <code>$topology | Test-EtcdHost -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
 /// $($_.Value.TotalMilliseconds) ms" }</code>
 /// <para>Shows the 99th percentile of small synchronous writes in the file system of each data directory.</para>
 /// </example>
@@ -70,6 +70,10 @@ public sealed class TestEtcdHostCommand : SshCommand
     /// <summary>The maximum number of hosts to check in parallel. The hosts of one cluster are always checked together.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+
+    /// <summary>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</summary>
+    [Parameter(ParameterSetName = Rows)]
+    public SwitchParameter Detailed { get; set; }
 
     /// <summary>Returns one Boolean instead of rows. It is $true if no check found an error.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
@@ -102,7 +106,7 @@ public sealed class TestEtcdHostCommand : SshCommand
                     cluster, connector, options, output, token);
                 if (!Quiet)
                 {
-                    output.WriteAll(rows);
+                    output.WriteAll(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
                 }
 
                 if (rows.All(r => r.Severity != EtcdCheckSeverity.Error))

@@ -1,6 +1,7 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
@@ -50,6 +51,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
     private readonly List<EtcdRun?> _runs = [];
+    private readonly List<EtcdBackup> _backups = [];
 
     private (string? Ca, string? Certificate, string? Key) _client;
     private string _path = "";
@@ -75,6 +77,10 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// <summary>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</summary>
     [Parameter]
     public EtcdReportFormat Format { get; set; } = EtcdReportFormat.Auto;
+
+    /// <summary>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</summary>
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    public string[] BackupPath { get; set; } = [];
 
     /// <summary>Skips writing the schema next to the JSON file.</summary>
     [Parameter]
@@ -120,6 +126,10 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
             _client = (Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath));
         });
+        foreach (string path in BackupPath)
+        {
+            this.Attempt(path, () => _backups.AddRange(FilePaths.Existing(this, path, literal: false).SelectMany(BackupFiles.FindIn)));
+        }
     }
 
     private protected override void Collect() => _runs.Add(Run?.Details.OfType<EtcdRun>().LastOrDefault());
@@ -153,6 +163,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         var reporter = new ClusterReporter(cluster.Context)
         {
             ControlPlane = await cluster.CheckControlPlaneAsync(cancellationToken),
+            Backups = _backups,
         };
         ClusterReport report = await reporter.MakeAsync(
             request,
@@ -162,6 +173,14 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             Origin,
             cancellationToken);
         files.Write(report, withSchema: !NoSchema);
+
+        // After the error of an unreachable host, the operator could otherwise assume that the export failed.
+        if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
+        {
+            cluster.Pipeline.WriteWarning(
+                $"The report was written to {string.Join(" and ", files.Paths)}. It lists {ReportText.Counted(problems, "problem")}.");
+        }
+
         foreach (string path in files.Paths)
         {
             cluster.Pipeline.WriteVerbose($"{path}: written");
@@ -185,7 +204,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         catch (EtcdCertificateException e) when (_client is (null, null, null) && e.Id == EtcdError.ClientCertificateMissing)
         {
             problem = e.Message;
-            cluster.Pipeline.WriteWarning($"The health check was skipped: {e.Message}");
+            cluster.Pipeline.WriteWarning($"The report does not include a health check: {e.Message}");
             return null;
         }
     }
