@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</summary>
-public sealed record EtcdBackup
+public sealed record EtcdBackup : ICompactJson
 {
     /// <summary>The file extension of a snapshot that <c>Protect-EtcdSnapshot</c> encrypted.</summary>
     public const string EncryptedExtension = ".cms";

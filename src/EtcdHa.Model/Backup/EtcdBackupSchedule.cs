@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The status of the scheduled backups that the hosts of a cluster take.</summary>
-public sealed record EtcdBackupSchedule
+public sealed record EtcdBackupSchedule : ICompactJson
 {
     // Allow two intervals: a backup can be late by the host's time slot and a random delay. A longer gap means that a backup was missed.
     private const int Periods = 2;

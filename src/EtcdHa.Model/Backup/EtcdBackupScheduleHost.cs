@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// <param name="State">The state of the host. Never <see cref="EtcdBackupScheduleState.Stale"/>, because only the leader's host has new
 /// backups.</param>
 /// <param name="Reason">The message of the last run; otherwise why the state is unknown or no backup was saved.</param>
-public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupScheduleState State, string Reason)
+public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupScheduleState State, string Reason) : ICompactJson
 {
     /// <summary>The time between runs; null if unknown.</summary>
     public TimeSpan? Interval { get; init; }

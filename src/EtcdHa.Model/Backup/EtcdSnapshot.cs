@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A snapshot file and its contents. A value that could not be read because the file is damaged is null.</summary>
-public sealed record EtcdSnapshot
+public sealed record EtcdSnapshot : ICompactJson
 {
     /// <summary>The absolute path of the file.</summary>
     public required string Path { get; init; }

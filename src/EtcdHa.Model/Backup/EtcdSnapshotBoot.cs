@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>
 /// The result of a test restore: a temporary etcd was started from the snapshot on a member's host, accepted a write, and was stopped.
 /// </summary>
-public sealed record EtcdSnapshotBoot
+public sealed record EtcdSnapshotBoot : ICompactJson
 {
     /// <summary>The member whose host and etcd binary were used.</summary>
     public required string Member { get; init; }

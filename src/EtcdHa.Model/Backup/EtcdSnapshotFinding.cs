@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>One problem in a snapshot file.</summary>
 /// <param name="Fault">The kind of problem.</param>
 /// <param name="Text">A description of the problem.</param>
-public sealed record EtcdSnapshotFinding(EtcdSnapshotFault Fault, string Text)
+public sealed record EtcdSnapshotFinding(EtcdSnapshotFault Fault, string Text) : ICompactJson
 {
     /// <summary>The database page that has the problem; null if the problem is not specific to a page.</summary>
     public long? Page { get; init; }

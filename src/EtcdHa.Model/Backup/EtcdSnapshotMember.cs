@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>A cluster member as recorded in a snapshot.</summary>
 /// <param name="Id">Member ID in lower-case hex.</param>
 /// <param name="Name">The member name; empty if the member had never started.</param>
-public sealed record EtcdSnapshotMember(string Id, string Name)
+public sealed record EtcdSnapshotMember(string Id, string Name) : ICompactJson
 {
     /// <summary>The member's peer URLs.</summary>
     public IReadOnlyList<string> PeerUrls { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();

@@ -11,7 +11,7 @@ public sealed record EtcdAuthorityUpdate : EtcdHostResult
 }
 
 /// <summary>A test connection to a member, made with a single-use client certificate from the old or the new CA.</summary>
-public sealed record EtcdAuthorityProbe
+public sealed record EtcdAuthorityProbe : ICompactJson
 {
     /// <summary>The URL of the tested port.</summary>
     public required string Url { get; init; }

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The properties of one certificate. Contains no key material.</summary>
-public record EtcdCertificate
+public record EtcdCertificate : ICompactJson
 {
     /// <summary>kubeadm's base name: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>,
     /// <c>apiserver-etcd-client</c>.</summary>

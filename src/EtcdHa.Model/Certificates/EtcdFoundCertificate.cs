@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</summary>
-public sealed record EtcdFoundCertificate
+public sealed record EtcdFoundCertificate : ICompactJson
 {
     // Expiry within a week is an error, because there is no time left to schedule a maintenance window.
     private const int FewDays = 7;

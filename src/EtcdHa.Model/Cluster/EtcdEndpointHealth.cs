@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The health of one endpoint, as <c>etcdctl endpoint health</c> and <c>endpoint status</c> report it.</summary>
-public sealed record EtcdEndpointHealth
+public sealed record EtcdEndpointHealth : ICompactJson
 {
     /// <summary>The client URL, such as <c>https://10.0.0.6:2379</c>.</summary>
     public required string Endpoint { get; init; }

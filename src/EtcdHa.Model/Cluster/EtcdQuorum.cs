@@ -3,7 +3,7 @@ using System.Globalization;
 namespace EtcdHa;
 
 /// <summary>The quorum status of a running cluster: its voters, their health, and its fault tolerance.</summary>
-public sealed record EtcdQuorum
+public sealed record EtcdQuorum : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>
 /// The quorum guard's decision on whether an action on a running cluster is safe, with the member counts behind the decision.
 /// </summary>
-public sealed record EtcdQuorumDecision
+public sealed record EtcdQuorumDecision : ICompactJson
 {
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }

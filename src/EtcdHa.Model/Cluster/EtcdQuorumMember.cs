@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>An entry in the member list of a running cluster, with the member's health.</summary>
-public sealed record EtcdQuorumMember
+public sealed record EtcdQuorumMember : ICompactJson
 {
     /// <summary>The member name, or the member ID if the member has never started.</summary>
     public required string Name { get; init; }

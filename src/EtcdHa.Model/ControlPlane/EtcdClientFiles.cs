@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The files on a control plane host that the API server needs to connect to etcd. This type has no <c>Member</c> property, so piping it to
 /// another cmdlet selects the whole cluster.
 /// </summary>
-public sealed record EtcdClientFiles
+public sealed record EtcdClientFiles : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

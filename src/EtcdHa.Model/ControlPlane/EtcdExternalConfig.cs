@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The <c>etcd.external</c> section of a kubeadm configuration, which points a control plane to this cluster.</summary>
-public sealed record EtcdExternalConfig
+public sealed record EtcdExternalConfig : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The result of updating and verifying the etcd endpoints of a control plane. This type has no <c>Member</c> property, so piping it to
 /// another cmdlet selects the whole cluster.
 /// </summary>
-public sealed record EtcdExternalConfigUpdate
+public sealed record EtcdExternalConfigUpdate : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// An etcd endpoint that is in a control plane's configuration or is missing from it. This type has no <c>Member</c> property, so piping it
 /// to another cmdlet selects the whole cluster.
 /// </summary>
-public sealed record EtcdExternalEndpoint
+public sealed record EtcdExternalEndpoint : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The result of a step for one member. <see cref="Topology"/>, <see cref="Member"/> and <see cref="StagingPath"/> have the same names as
 /// the cmdlet parameters, so every result can be piped to the next cmdlet.
 /// </summary>
-public abstract record EtcdMemberResult
+public abstract record EtcdMemberResult : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

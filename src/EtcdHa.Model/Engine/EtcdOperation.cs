@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no
 /// secrets. After a failure, it is available in <see cref="EtcdHaException.Operation"/>.
 /// </summary>
-public sealed record EtcdOperation
+public sealed record EtcdOperation : ICompactJson
 {
     /// <summary>Identifies the run in the journals (Get-EtcdRun).</summary>
     public required string RunId { get; init; }
@@ -48,7 +48,7 @@ public sealed record EtcdOperation
 /// <param name="ErrorId">The name of an <see cref="EtcdError"/>, or <c>UnexpectedError</c>.</param>
 /// <param name="Message">What failed and why.</param>
 /// <param name="RecommendedAction">What to do next; empty for an unexpected error.</param>
-public sealed record EtcdOperationError(string ErrorId, string Message, string RecommendedAction)
+public sealed record EtcdOperationError(string ErrorId, string Message, string RecommendedAction) : ICompactJson
 {
     /// <summary>The <see cref="ErrorId"/> of an exception that is not an <see cref="EtcdHaException"/>.</summary>
     public const string Unexpected = "UnexpectedError";

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>One phase of an <see cref="EtcdOperation"/>.</summary>
-public sealed record EtcdPhase
+public sealed record EtcdPhase : ICompactJson
 {
     /// <summary>A stable name, such as <c>swap-data</c>. It is unique within the operation.</summary>
     public required string Id { get; init; }
@@ -28,7 +28,7 @@ public sealed record EtcdPhase
 /// <summary>One planned change of an <see cref="EtcdPhase"/>.</summary>
 /// <param name="Target">A member's name, a control plane host, <c>cluster</c> or <c>workstation</c>.</param>
 /// <param name="Action">The action on the target, such as <c>restart etcd</c>.</param>
-public sealed record EtcdPhaseChange(string Target, string Action)
+public sealed record EtcdPhaseChange(string Target, string Action) : ICompactJson
 {
     /// <summary>Returns the target and the action, such as <c>infra0: restart etcd</c>.</summary>
     public override string ToString() => $"{Target}: {Action}";

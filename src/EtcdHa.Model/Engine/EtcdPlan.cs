@@ -6,7 +6,7 @@ namespace EtcdHa;
 /// The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items
 /// that are already in the desired state have no step.
 /// </summary>
-public sealed record EtcdPlan
+public sealed record EtcdPlan : ICompactJson
 {
     // The properties are declared in the order in which they appear in a plan file.
 

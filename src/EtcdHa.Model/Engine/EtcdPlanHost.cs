@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The state of a member's host when a plan was created.</summary>
-public sealed record EtcdPlanHost
+public sealed record EtcdPlanHost : ICompactJson
 {
     /// <summary>The member.</summary>
     public required EtcdMember Member { get; init; }

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The options that a plan was created with, in addition to the topology. The run uses the same options.</summary>
-public sealed record EtcdPlanSettings
+public sealed record EtcdPlanSettings : ICompactJson
 {
     /// <summary>How to handle data left by a previous member.</summary>
     public EtcdStaleData StaleData { get; init; }

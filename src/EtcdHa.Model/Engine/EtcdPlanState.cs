@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The current or planned state of a path or systemd unit. A property is null if it does not apply or is not known yet.</summary>
-public sealed record EtcdPlanState
+public sealed record EtcdPlanState : ICompactJson
 {
     /// <summary>
     /// The SHA-256 of a file's content in lower-case hex. Null for directories and units, and for a certificate or key that the run has yet

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>One change in a plan: the action, its target, the state before and after, and the effect on the running cluster.</summary>
-public sealed record EtcdPlanStep
+public sealed record EtcdPlanStep : ICompactJson
 {
     /// <summary>The position of the step in the plan, starting at 1.</summary>
     public required int Number { get; init; }

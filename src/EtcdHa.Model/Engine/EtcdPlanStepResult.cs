@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A plan step and its outcome.</summary>
-public sealed record EtcdPlanStepResult
+public sealed record EtcdPlanStepResult : ICompactJson
 {
     /// <summary>The ID of the run.</summary>
     public required string RunId { get; init; }

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>
 /// The record of one run of a plan: the planned steps, their outcomes and times, and the cluster's state afterwards. Contains no secrets.
 /// </summary>
-public sealed record EtcdRun
+public sealed record EtcdRun : ICompactJson
 {
     /// <summary>Identifies the run: 32 hexadecimal digits.</summary>
     public required string RunId { get; init; }

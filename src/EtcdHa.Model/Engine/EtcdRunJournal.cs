@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>One run of a command on a cluster, as recorded in the journal of a host or of the workstation.</summary>
-public sealed record EtcdRunJournal
+public sealed record EtcdRunJournal : ICompactJson
 {
     /// <summary>The unique ID of the run. It is the same on every host that the run changed.</summary>
     public required string RunId { get; init; }

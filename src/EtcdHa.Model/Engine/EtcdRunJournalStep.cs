@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A step of a run.</summary>
-public sealed record EtcdRunJournalStep
+public sealed record EtcdRunJournalStep : ICompactJson
 {
     /// <summary>A description of the step.</summary>
     public required string Action { get; init; }

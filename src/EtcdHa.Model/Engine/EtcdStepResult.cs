@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of one step on a host: the action, its target, and the change that was made.</summary>
-public sealed record EtcdStepResult
+public sealed record EtcdStepResult : ICompactJson
 {
     /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }

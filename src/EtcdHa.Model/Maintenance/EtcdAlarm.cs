@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>An active alarm in a running cluster. An alarm on one member blocks writes on all members.</summary>
-public sealed record EtcdAlarm
+public sealed record EtcdAlarm : ICompactJson
 {
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }

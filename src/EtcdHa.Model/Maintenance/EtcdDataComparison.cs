@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of comparing a member's data with the other members, using the hash of all keys at one revision.</summary>
-public sealed record EtcdDataComparison
+public sealed record EtcdDataComparison : ICompactJson
 {
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }

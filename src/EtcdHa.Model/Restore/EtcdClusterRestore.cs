@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of restoring a cluster from a snapshot or from one member's data, and verifying its health.</summary>
-public sealed record EtcdClusterRestore
+public sealed record EtcdClusterRestore : ICompactJson
 {
     /// <summary>The topology to use for later commands. It has the token and ID of the new cluster.</summary>
     public required EtcdTopology Topology { get; init; }

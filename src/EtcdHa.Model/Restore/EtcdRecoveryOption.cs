@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>One option for recovering a cluster, with the data loss that it causes.</summary>
-public sealed record EtcdRecoveryOption
+public sealed record EtcdRecoveryOption : ICompactJson
 {
     /// <summary>The position in the list of options, starting at 1. Null for a source that cannot be used.</summary>
     public int? Number { get; init; }

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The backup schedule of a cluster, as <c>Register-EtcdBackupSchedule</c> records it in the topology.</summary>
-public sealed record EtcdBackupScheduleSettings
+public sealed record EtcdBackupScheduleSettings : ICompactJson
 {
     /// <summary>The time from one backup to the next.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromHours(6);

@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// which the kubelet resolves when it starts the pod. PowerShell converts a string <c>NAME=value</c> (split at the first <c>=</c>) or a
 /// hashtable <c>@{ Name = 'POD_IP'; FieldPath = 'status.podIP' }</c> to this type.
 /// </summary>
-public sealed record EtcdEnvironmentVariable
+public sealed record EtcdEnvironmentVariable : ICompactJson
 {
     /// <summary>Creates an empty variable. PowerShell needs this constructor to convert a hashtable.</summary>
     public EtcdEnvironmentVariable()

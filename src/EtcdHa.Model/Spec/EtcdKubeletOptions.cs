@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The kubelet options of the hosts. A null property uses its default. In a member's options, a null property inherits the topology's
 /// value.
 /// </summary>
-public sealed record EtcdKubeletOptions
+public sealed record EtcdKubeletOptions : ICompactJson
 {
     /// <summary>The systemd drop-in. Default: /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf.</summary>
     public string? DropInPath { get; init; }

@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// <c>infra0=10.0.0.6</c> to this type. A member with only a name equals any member with that name, so
 /// <c>Where-Object Member -eq infra0</c> works.
 /// </summary>
-public sealed record EtcdMember
+public sealed record EtcdMember : ICompactJson
 {
     /// <summary>Creates a member.</summary>
     /// <param name="name">The name of the etcd member and the kubeadm node: a lower-case RFC 1123 subdomain.</param>

@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The name and value of an extra etcd argument or environment variable. PowerShell converts a string <c>name=value</c> to this type by
 /// splitting it at the first <c>=</c>.
 /// </summary>
-public sealed record EtcdNameValue
+public sealed record EtcdNameValue : ICompactJson
 {
     /// <summary>Creates a pair.</summary>
     /// <param name="name">The flag's name without dashes, or the variable's name.</param>

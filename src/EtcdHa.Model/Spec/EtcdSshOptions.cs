@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The SSH options for one host (<see cref="EtcdSshTarget"/>) or for all hosts of a topology (<see cref="EtcdSshSettings"/>). A null option
 /// of a host falls back to the topology, then to <c>~/.ssh/config</c>, then to OpenSSH's default.
 /// </summary>
-public abstract record EtcdSshOptions
+public abstract record EtcdSshOptions : ICompactJson
 {
     /// <summary>The user to log in as; by default the current user.</summary>
     public string? UserName { get; init; }

@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// The desired state of an etcd cluster: its members and their shared settings. <c>New-EtcdTopology</c> and <c>Import-EtcdTopology</c>
 /// create and validate a topology, and all later steps take it as input.
 /// </summary>
-public sealed record EtcdTopology
+public sealed record EtcdTopology : ICompactJson
 {
     /// <summary>kubeadm's default certificates directory.</summary>
     public const string DefaultCertificatesDirectory = "/etc/kubernetes/pki";

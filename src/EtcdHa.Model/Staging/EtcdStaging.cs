@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A staging folder and its contents.</summary>
-public sealed record EtcdStaging
+public sealed record EtcdStaging : ICompactJson
 {
     /// <summary>The topology of the cluster that the folder belongs to.</summary>
     public required EtcdTopology Topology { get; init; }

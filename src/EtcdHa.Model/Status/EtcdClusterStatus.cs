@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A summary of the status of one cluster.</summary>
-public sealed record EtcdClusterStatus
+public sealed record EtcdClusterStatus : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public EtcdTopology Topology => Quorum.Topology;

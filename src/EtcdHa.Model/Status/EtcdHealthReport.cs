@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>
 /// The output and exit code that etcdctl would produce for the queried endpoints. <see cref="ToString"/> returns the full text.
 /// </summary>
-public sealed record EtcdHealthReport
+public sealed record EtcdHealthReport : ICompactJson
 {
     /// <summary>The etcdctl API version whose output the report reproduces.</summary>
     public required EtcdHealthStyle Style { get; init; }

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The status of a member, based on the cluster's member list and the member's host, with the recommended fix.</summary>
-public sealed record EtcdMemberStatus
+public sealed record EtcdMemberStatus : ICompactJson
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

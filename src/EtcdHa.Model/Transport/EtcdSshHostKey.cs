@@ -23,7 +23,7 @@ public enum EtcdSshHostKeyStatus
 /// A public key that an SSH host presents. The handshake verified that the host has the private key. The user must still compare the
 /// fingerprint to confirm the host's identity.
 /// </summary>
-public sealed record EtcdSshHostKey
+public sealed record EtcdSshHostKey : ICompactJson
 {
     /// <summary>The host: address or DNS name.</summary>
     public required string HostName { get; init; }

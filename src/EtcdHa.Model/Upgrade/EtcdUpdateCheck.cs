@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of one check before an etcd upgrade.</summary>
-public sealed record EtcdUpdateCheck
+public sealed record EtcdUpdateCheck : ICompactJson
 {
     /// <summary>The topology before the upgrade. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
