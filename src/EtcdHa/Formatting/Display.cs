@@ -43,6 +43,9 @@ public static class Display
     /// <summary>The location of a certificate: a member, a control plane host, or <c>workstation</c>.</summary>
     public static string Where(EtcdFoundCertificate certificate) => certificate.Member?.Name ?? certificate.HostName ?? "workstation";
 
+    /// <summary>The role of a member, without the progress of a learner, which is too wide for a table.</summary>
+    public static string Role(EtcdEndpointHealth health) => health.IsLearner == true ? "learner" : health.Role ?? "";
+
     /// <summary>A measured value with at most three decimal places.</summary>
     public static string Measured(EtcdMeasurement row) => row.Value.ToString("0.###", CultureInfo.InvariantCulture);
 

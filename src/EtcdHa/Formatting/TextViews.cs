@@ -45,7 +45,7 @@ public static partial class TextViews
     [
         $"{operation} ({Display.Took(operation.Duration)})",
         .. operation.Details.GroupBy(detail => detail.GetType())
-            .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Split('\n').Select(line => line.TrimEnd()).Prepend("")),
+            .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Trim('\n').Split('\n').Prepend("")),
         .. operation.Errors.Count > 0 ? ["", "Errors"] : Array.Empty<string>(),
         .. operation.Errors.SelectMany(error => Wrap($"  ! {error.Message} {error.RecommendedAction}".TrimEnd())),
         .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),

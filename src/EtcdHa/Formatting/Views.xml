@@ -20,7 +20,6 @@
     <Column As="OrDefault">SshTarget</Column>
     <Column As="OrDefault" Align="Right">ClientPort</Column>
     <Column As="OrDefault" Align="Right">PeerPort</Column>
-    <Column As="OrDefault" Align="Right">MetricsPort</Column>
     <Column As="Joined">ExtraArgs</Column>
   </Table>
   <List Type="EtcdTopology">
@@ -374,14 +373,14 @@
     <Column Tone="true">Healthy</Column>
     <Column As="Took" Align="Right">Took</Column>
     <Column>Version</Column>
-    <Column>Role</Column>
+    <Column Row="Role">Role</Column>
     <Column>Error</Column>
   </Table>
   <!-- The main columns of etcdctl endpoint status. -->
   <Table Type="EtcdEndpointHealth" View="Status">
     <Column>Member</Column>
     <Column>Version</Column>
-    <Column>Role</Column>
+    <Column Row="Role">Role</Column>
     <Column As="Bytes" Align="Right">DbSize</Column>
     <Column As="Bytes" Align="Right">DbSizeInUse</Column>
     <Column Align="Right">RaftTerm</Column>
@@ -412,7 +411,10 @@
     <Column Width="8" As="Took" Align="Right">Duration</Column>
     <Column Row="StepAndError">Step</Column>
   </Table>
-  <Text Type="EtcdOperation">$_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, { ($args[0] | Out-String -Width 100).Trim("`r`n".ToCharArray()) }) : "$_"</Text>
+  <Text Type="EtcdOperation">
+    $format = { $args[0] | Out-String -Width 100 }
+    $_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, $format) : "$_"
+  </Text>
   <Table Type="EtcdPhase" Wrap="true">
     <Column>Id</Column>
     <Column Tone="true">Outcome</Column>

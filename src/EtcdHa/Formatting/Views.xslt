@@ -72,11 +72,12 @@
                       <CustomEntry>
                         <CustomItem>
                           <Frame>
-                            <LeftIndent><xsl:value-of select="$width + 3" /></LeftIndent>
                             <FirstLineHanging><xsl:value-of select="$width + 3" /></FirstLineHanging>
                             <CustomItem>
                               <ExpressionBinding>
-                                <ScriptBlock>'<xsl:value-of select="$label" />'.PadRight(<xsl:value-of select="$width" />) + ' : '</ScriptBlock>
+                                <ScriptBlock>
+                                  '<xsl:value-of select="$label" />'.PadRight(<xsl:value-of select="$width" />) + ' : '
+                                </ScriptBlock>
                               </ExpressionBinding>
                               <ExpressionBinding><xsl:call-template name="value" /></ExpressionBinding>
                               <NewLine />

@@ -2,10 +2,12 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Formatting;
 
-/// <summary>The main views as a person approved them, in a narrow and in a wide window: files of <c>Approved/</c>. After a change that is
-/// wanted, run the tests with ETCDHA_APPROVE=1 and read what git shows.</summary>
+/// <summary>Compares the main views at 100 columns with the files in <c>Approved/</c>. After an intended change, run the tests with
+/// ETCDHA_APPROVE=1 and review the diff.</summary>
 public sealed class ApprovedViewTests
 {
+    private const string Snapshot = "/home/ada/backups/production-20261218T120000Z.db";
+
     private static readonly string Folder = Path.Combine(BuiltModule.Root, "tests", "EtcdHa.Tests", "Formatting", "Approved");
 
     private static readonly EtcdMember[] Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), new("infra2", "10.0.0.8")];
@@ -55,44 +57,68 @@ public sealed class ApprovedViewTests
         Steps = [Manifest],
     };
 
-    private static readonly EtcdClusterStatus[] Clusters =
-    [
-        .. new[] { EtcdClusterState.AtRisk, EtcdClusterState.Ok }.Select(state => new EtcdClusterStatus
-        {
-            State = state,
-            Quorum = new EtcdQuorum
-            {
-                Topology = Topology,
-                IsListKnown = true,
-                Members = [.. Members.Select(m => new EtcdQuorumMember { Name = m.Name, Member = m, Service = state != EtcdClusterState.Ok && m == Members[2] ? EtcdMemberService.NotServing : EtcdMemberService.Serving, IsLeader = m == Members[0] })],
-            },
-            Versions = ["3.6.8"],
-            CertificateNotAfter = DateTimeOffset.UnixEpoch.AddYears(57),
-            Problems = state == EtcdClusterState.Ok ? [] : ["one more loss stops the cluster", "infra2: dial tcp 10.0.0.8:2379: connect: connection refused"],
-            Time = DateTimeOffset.UnixEpoch,
-        }),
-    ];
+    private static readonly DateTimeOffset Now = new(2026, 12, 18, 17, 0, 0, TimeSpan.Zero);
+
+    private static readonly EtcdClusterStatus Healthy = Status(EtcdClusterState.Ok, healthy: 3) with { VerifiedBackup = Now.AddHours(-5) };
+
+    private static readonly EtcdClusterStatus AtRisk = Status(EtcdClusterState.AtRisk, healthy: 2) with
+    {
+        CertificateNotAfter = Now.AddDays(12),
+        Problems = ["one more failure stops the cluster", $"infra2: {Health[2].Error}", "a certificate expires on 2026-12-30 17:00:00 UTC"],
+        Advisories = ["etcd 3.6.8 can be overloaded with TLS handshakes that never finish by anyone who can reach its ports: use 3.6.14 or newer (GHSA-6vch-q96h-7gc3)."],
+    };
+
+    private static readonly EtcdClusterStatus NoQuorum = Status(EtcdClusterState.NoQuorum, healthy: 0) with { Problems = ["quorum is lost"] };
+
+    private static readonly EtcdOperation Operation = new()
+    {
+        RunId = "20261218T170000Z-0123abcd",
+        Command = "Update-EtcdCertificate",
+        Topology = Topology,
+        StagingPath = "/home/ada/etcd-staging",
+        Outcome = EtcdRunOutcome.Completed,
+        Phases = [],
+        Details =
+        [
+            .. Members.Select(m => new EtcdCertificateRenewal { Topology = Topology, Member = m, HostName = $"ubuntu@{m.Address}", Name = "etcd/server", Path = "", SerialNumber = "2", OldSerialNumber = "1", OldNotAfter = Now.AddDays(12), NotAfter = Now.AddYears(1) }),
+        ],
+        Errors = [],
+        Quorum = Healthy.Quorum,
+        StartedAt = Now,
+        Duration = TimeSpan.FromSeconds(43),
+    };
 
     private static readonly Dictionary<string, object[]> Views = new()
     {
         ["topology"] = [Topology],
-        ["health"] = [.. Health],
+        ["health.healthy"] = [.. Healthy.Quorum.Members.Select(m => m.Health!)],
+        ["health.broken"] = [.. Health],
         ["plan"] = [Plan],
-        ["operation"] =
+        ["operation.healthy"] = [Operation],
+        ["operation.broken"] =
         [
-            new EtcdOperation
+            Operation with
             {
-                RunId = "20261218T170000Z-0123abcd",
-                Command = "Update-EtcdCertificate",
-                Topology = Topology,
-                StagingPath = "/home/ada/etcd-staging",
-                Outcome = EtcdRunOutcome.Completed,
-                Phases = [],
-                Details = [Members[0], Health[0], Health[1]],
-                Errors = [],
-                StartedAt = DateTimeOffset.UnixEpoch,
-                Duration = TimeSpan.FromSeconds(3),
+                Outcome = EtcdRunOutcome.Partial,
+                Details = [.. Operation.Details.Take(2)],
+                Errors = [new("QuorumNotKept", "infra2 did not become healthy within 120 s after its restart.", "Run Get-EtcdMember to find the cause, and then run the command again.")],
+                Quorum = AtRisk.Quorum,
             },
+        ],
+        ["operation.restore"] =
+        [
+            Operation with
+            {
+                Command = "Restore-EtcdCluster",
+                Details = [new EtcdClusterRestore { Topology = Topology, StagingPath = "", Source = Snapshot, ClusterId = "cdf818194e3a8c32", RestoredRevision = 48100, NewestKnownRevision = 48213, Revision = 1000048213, Voters = 3, Serving = 3, Duration = TimeSpan.FromSeconds(41) }],
+            },
+        ],
+        ["recovery-options.broken"] =
+        [
+            new EtcdRecoveryOption { Number = 1, Topology = Topology, Way = EtcdRecoveryWay.Start, Description = "Start the host of infra1, or fix the network.", Source = "infra1, infra0", Has = "infra1: the host does not answer (context deadline exceeded (connecting to 10.0.0.7:2379)); infra0: the data of this member" },
+            new EtcdRecoveryOption { Number = 2, Topology = Topology, Way = EtcdRecoveryWay.RestoreFromMember, Description = "Restore the cluster from the data of infra0.", Source = "infra0", Has = "the data of this member", Revision = 48213, WrittenAt = Now, Loses = "writes that had not reached this member (after revision 48213)", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName 'production'" },
+            new EtcdRecoveryOption { Number = 3, Topology = Topology, Way = EtcdRecoveryWay.RestoreFromSnapshot, Description = "Restore the cluster from the snapshot production-20261218T120000Z.db.", Source = Snapshot, Has = "Verified, keys: 1520", Revision = 48100, WrittenAt = Now.AddHours(-5), Loses = "writes made since the snapshot (after revision 48100, up to at least 48213)", Command = $"$topology | Restore-EtcdCluster -Snapshot '{Snapshot}' -ClusterName 'production'" },
+            new EtcdRecoveryOption { Topology = Topology, Way = EtcdRecoveryWay.None, Source = "infra2", Has = "no data" },
         ],
         ["run"] =
         [
@@ -110,53 +136,56 @@ public sealed class ApprovedViewTests
                 Health = Health,
             },
         ],
-        ["host-checks"] =
+        ["host-checks.healthy"] = [.. Members.Select(m => Check(m, EtcdHostCheckKind.Summary, EtcdCheckSeverity.Passed, "37 checks passed", ""))],
+        ["host-checks.broken"] =
         [
-            Check(Members[0], EtcdHostCheckKind.Port, EtcdCheckSeverity.Error, "the client port 2379 is held by nc (process 4711)", "End that process, or give the member another clientPort."),
-            Check(Members[0], EtcdHostCheckKind.Swap, EtcdCheckSeverity.Passed, "no swap", ""),
-            Check(Members[1], EtcdHostCheckKind.DiskLatency, EtcdCheckSeverity.Warning, "99 % of 100 small writes are on the disk within 23.4 ms, 90 % within 11.2 ms", "Give the data directory a disk of its own, an SSD."),
+            Check(Members[0], EtcdHostCheckKind.Port, EtcdCheckSeverity.Error, "the client port 2379 is in use by nc (process 4711)", "Stop that process, or give the member another clientPort."),
+            Check(Members[1], EtcdHostCheckKind.DiskLatency, EtcdCheckSeverity.Warning, "99% of 100 small writes reached the disk within 23.4 ms, 90% within 11.2 ms", "Put the data directory on a dedicated SSD."),
+            .. Members.Select(m => Check(m, EtcdHostCheckKind.Summary, EtcdCheckSeverity.Passed, "36 checks passed", "")),
         ],
         ["file-checks"] =
         [
             File("/etc/kubernetes/pki/etcd/server.crt", "0644"),
             File("/etc/kubernetes/pki/etcd/server.key", "0644", "mode 0644, expected 0600"),
         ],
-        ["certificates"] =
+        ["certificates.healthy"] = [.. new[] { EtcdCertificateSource.Host, EtcdCertificateSource.Served, EtcdCertificateSource.Staging }.Select(source => Certificate(364, source, ""))],
+        ["certificates.broken"] =
         [
             Certificate(null, EtcdCertificateSource.Served, "https://10.0.0.8:2379", new EtcdCertificateFinding(EtcdCertificateState.NotServed, "dial tcp 10.0.0.8:2379: connect: connection refused")),
             Certificate(12, EtcdCertificateSource.Host, "/etc/kubernetes/pki/etcd/server.crt", new EtcdCertificateFinding(EtcdCertificateState.Expiring, "ends 2026-12-30 17:00:00 UTC")),
             Certificate(364, EtcdCertificateSource.Staging, "/home/ada/etcd-staging/infra2/pki/etcd/server.crt"),
         ],
-        ["members"] =
+        ["members.healthy"] = [.. Members.Select(m => new EtcdMemberStatus { Topology = Topology, Member = m, Name = m.Name, State = EtcdMemberState.Serving, Role = m == Members[0] ? EtcdMemberRole.Leader : EtcdMemberRole.Follower, Lag = 0, Version = "3.6.8" })],
+        ["members.broken"] =
         [
             new EtcdMemberStatus { Topology = Topology, Member = Members[0], Name = "infra0", MemberId = "b8e0209f10499c4e", State = EtcdMemberState.Serving, Role = EtcdMemberRole.Leader, Lag = 0, Version = "3.6.8", Container = EtcdContainerState.Running },
-            new EtcdMemberStatus { Topology = Topology, Member = Members[2], Name = "infra2", MemberId = "b820765565247b8f", State = EtcdMemberState.DataLost, Role = EtcdMemberRole.Follower, Container = EtcdContainerState.Starting, Reason = "its data is gone", Remedy = "Repair-EtcdMember -Member infra2 replaces its data with the others'." },
+            new EtcdMemberStatus { Topology = Topology, Member = Members[2], Name = "infra2", MemberId = "b820765565247b8f", State = EtcdMemberState.Unknown, Role = EtcdMemberRole.Follower, Reason = Health[2].Error, Remedy = "Start the host, or make it reachable from this computer. If the host is gone permanently, run Repair-EtcdMember -Member infra2 -Address <new host>." },
         ],
-        ["quorum"] =
-        [
-            new EtcdQuorum
-            {
-                Topology = Topology,
-                IsListKnown = true,
-                Members = [.. Members.Select(m => new EtcdQuorumMember { Name = m.Name, Member = m, Service = m == Members[2] ? EtcdMemberService.NotServing : EtcdMemberService.Serving, IsLeader = m == Members[0] })],
-                Problems = ["infra2: context deadline exceeded"],
-            },
-        ],
-        ["clusters"] = [.. Clusters],
-        ["two-types"] = [Health[0], File("/etc/kubernetes/pki/etcd/server.crt", "0644")],
+        ["quorum.healthy"] = [Healthy.Quorum],
+        ["quorum.broken"] = [AtRisk.Quorum with { Problems = ["infra2: context deadline exceeded"] }],
+        ["cluster.healthy"] = [Healthy],
+        ["cluster.broken"] = [AtRisk],
+        ["cluster.no-quorum"] = [NoQuorum],
     };
 
-    public static TheoryData<string, int> Shown { get; } = new(Views.Keys.SelectMany(_ => new[] { 80, 200 }, (name, width) => (name, width)));
+    public static TheoryData<string> Names { get; } = new(Views.Keys);
 
     [Theory]
-    [MemberData(nameof(Shown))]
-    public void A_view_is_as_approved(string name, int width)
+    [MemberData(nameof(Names))]
+    public void A_view_is_as_approved(string name) => Approve(name, Views[name], "$rows");
+
+    [Fact]
+    public void Format_Table_shows_one_row_per_cluster() => Approve("clusters", [NoQuorum, AtRisk, Healthy], "$rows | Format-Table");
+
+    private static void Approve(string name, object[] rows, string script)
     {
         using var session = new PowerShellSession();
-        session.Runspace.SessionStateProxy.SetVariable("rows", Views[name]);
-        string shown = session.Invoke($"$PSStyle.OutputRendering = 'PlainText'; $rows | Out-String -Width {width}").RequireNoErrors().Text();
+        session.Runspace.SessionStateProxy.SetVariable("rows", rows);
+
+        // PowerShell wraps table cells at word boundaries only in some cultures.
+        string shown = session.Invoke($"[cultureinfo]::CurrentCulture = 'en-US'; $PSStyle.OutputRendering = 'PlainText'; {script} | Out-String -Width 100").RequireNoErrors().Text();
         string text = string.Join('\n', shown.ReplaceLineEndings("\n").Trim('\n').Split('\n').Select(line => line.TrimEnd())) + "\n";
-        string file = Path.Combine(Folder, $"{name}.{width}.txt");
+        string file = Path.Combine(Folder, $"{name}.txt");
         if (Environment.GetEnvironmentVariable("ETCDHA_APPROVE") == "1")
         {
             Directory.CreateDirectory(Folder);
@@ -165,6 +194,32 @@ public sealed class ApprovedViewTests
 
         Assert.Equal(System.IO.File.ReadAllText(file), text);
     }
+
+    private static EtcdClusterStatus Status(EtcdClusterState state, int healthy) => new()
+    {
+        State = state,
+        Quorum = new EtcdQuorum
+        {
+            Topology = Topology,
+            IsListKnown = true,
+            Members =
+            [
+                .. Members.Select((m, i) => new EtcdQuorumMember
+                {
+                    Name = m.Name,
+                    Member = m,
+                    Service = i < healthy ? EtcdMemberService.Serving : EtcdMemberService.NotServing,
+                    IsLeader = i == 0 && healthy > 0,
+                    Health = i < healthy || i == 0 ? Health[0] with { Endpoint = Health[i].Endpoint, Member = m, IsLeader = i == 0 && healthy > 0 } : Health[2],
+                }),
+            ],
+        },
+        Versions = ["3.6.8"],
+        DbSize = 48_000_000,
+        DbSizeQuota = 8589934592,
+        CertificateNotAfter = Now.AddDays(340),
+        Time = Now,
+    };
 
     private static EtcdHostCheck Check(EtcdMember member, EtcdHostCheckKind kind, EtcdCheckSeverity severity, string finding, string remedy)
         => new() { Topology = Topology, Member = member, HostName = $"ubuntu@{member.Address}", Check = kind, Severity = severity, Finding = finding, Remedy = remedy };

@@ -41,7 +41,7 @@ public sealed class ViewTests : IDisposable
             [EtcdHa.EtcdEndpointHealth] @{ Endpoint = 'https://10.0.0.7:2379'; Member = [EtcdHa.EtcdMember]::new('infra1', '10.0.0.7'); Healthy = $true
                 MemberId = 'b8e0209f10499c4e'; Version = '3.5.30'; RaftTerm = 2; RaftIndex = 10; DbSize = 20480 } | Format-Table -View Status | Out-String
             """).RequireNoErrors().Text();
-        Assert.Matches(@"Member +Version +Role +Alarms +DbSize +RaftTerm +RaftIndex", shown);
+        Assert.Matches(@"Member +Version +Role +DbSize +DbSizeInUse +RaftTerm +RaftIndex +Alarms", shown);
         Assert.Matches(@"infra1 +3\.5\.30 +20 kB +2 +10", shown);
     }
 
@@ -185,7 +185,7 @@ public sealed class ViewTests : IDisposable
         };
         Assert.Equal("Install-EtcdStaticPod\n> place files on ubuntu@10.0.0.7", EtcdHa.Formatting.Display.CommandAndStep(run));
         Assert.Equal("Install-EtcdStaticPod", EtcdHa.Formatting.Display.CommandAndStep(run with { State = EtcdRunState.Completed }));
-        Assert.Contains(Spaceless("ada@workstation-17 1 Install-EtcdStaticPod > place files on ubuntu@10.0.0.7"), Spaceless(Show(run)), StringComparison.Ordinal);
+        Assert.Contains(Spaceless("ada@workstation-17 Install-EtcdStaticPod > place files on ubuntu@10.0.0.7"), Spaceless(Show(run)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -203,8 +203,7 @@ public sealed class ViewTests : IDisposable
             Remedy = "End that process.",
         };
         string shown = Show(check);
-        Assert.Contains("Member: infra1 (ubuntu@10.0.0.7)", shown, StringComparison.Ordinal);
-        Assert.Matches(@"Error +Port +the client port 2379 is held by nc\s*\n +> End that process\.", shown);
+        Assert.Matches(@"Error +infra1 +Port +the client port 2379 is held by nc\s*\n +> End that process\.", shown);
         Assert.Equal(check.Finding, EtcdHa.Formatting.Display.FindingAndRemedy(check with { Severity = EtcdCheckSeverity.Information }));
     }
 
@@ -213,7 +212,7 @@ public sealed class ViewTests : IDisposable
     {
         const string path = "/etc/kubernetes/pki/etcd";
         string shown = Show(new EtcdStepResult { Action = "Create directory", Target = path, Change = EtcdChange.Updated, Reason = "mode 0777, desired 0755", Mode = "0755" });
-        Assert.Matches($@"Updated +Create directory +{path} +0755 +mode 0777, desired 0755", shown);
+        Assert.Matches($@"Updated +Create directory +0755 +{path}\s+> mode 0777, desired 0755", shown);
     }
 
     [Fact]
