@@ -345,7 +345,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -356,7 +356,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -680,7 +680,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -691,7 +691,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+          <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1078,7 +1078,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -1089,7 +1089,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1509,7 +1509,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -1520,7 +1520,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One difference between a topology and what is on its hosts, or what runs there.</maml:para>
+          <maml:para>One difference between a topology and the files or processes on its hosts.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -1765,7 +1765,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -1776,7 +1776,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member's data beside that of the others: the hash of all keys at one revision.</maml:para>
+          <maml:para>The result of comparing a member's data with the other members, using the hash of all keys at one revision.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -2130,7 +2130,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -2141,7 +2141,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The files a control plane's API server needs to reach etcd, on its host. It names no Member: piped into the next cmdlet it means the whole cluster.</maml:para>
+          <maml:para>The files on a control plane host that the API server needs to connect to etcd. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -2493,7 +2493,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -2834,7 +2834,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -2845,7 +2845,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+          <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -3052,7 +3052,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Everything that will change on the workstation and on the hosts, before it changes. Immutable, and without any secret: contents of keys are hashes. What is right already has no step.</maml:para>
+          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -3847,7 +3847,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
       <command:inputType>
@@ -3856,7 +3856,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -4091,7 +4091,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>How a whole cluster is, in a row.</maml:para>
+          <maml:para>A summary of the status of one cluster.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -4350,7 +4350,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -4503,7 +4503,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The health of one endpoint, as etcdctl endpoint health and endpoint status judge it.</maml:para>
+          <maml:para>The health of one endpoint, as etcdctl endpoint health and endpoint status report it.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -4514,7 +4514,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>What etcdctl would print and return for the endpoints asked. ToString is the whole text.</maml:para>
+          <maml:para>The output and exit code that etcdctl would produce for the queried endpoints. ToString returns the full text.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -4757,7 +4757,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -4768,7 +4768,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>An alarm that is raised in a running cluster. One member's alarm stops the writes of all.</maml:para>
+          <maml:para>An active alarm in a running cluster. An alarm on one member blocks writes on all members.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -4996,7 +4996,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -5007,7 +5007,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The backups that the hosts of a cluster take by themselves, and how that goes.</maml:para>
+          <maml:para>The status of the scheduled backups that the hosts of a cluster take.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -5427,7 +5427,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -5438,7 +5438,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One certificate of a cluster where it was found: in a file, or as a member serves it. No key material.</maml:para>
+          <maml:para>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -5741,7 +5741,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -5752,7 +5752,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>How a whole cluster is, in a row.</maml:para>
+          <maml:para>A summary of the status of one cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -6053,7 +6053,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6064,7 +6064,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A container image that kubeadm of a Kubernetes version asks for.</maml:para>
+          <maml:para>A container image that kubeadm uses for a Kubernetes version.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -6308,7 +6308,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6319,7 +6319,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member by the cluster's own list and by its host: how it is, and what mends it.</maml:para>
+          <maml:para>The status of a member, based on the cluster's member list and the member's host, with the recommended fix.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -6585,7 +6585,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6596,7 +6596,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Everything that will change on the workstation and on the hosts, before it changes. Immutable, and without any secret: contents of keys are hashes. What is right already has no step.</maml:para>
+          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -6856,7 +6856,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6867,7 +6867,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One way to bring a cluster back, and what it loses.</maml:para>
+          <maml:para>One option for recovering a cluster, with the data loss that it causes.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7120,7 +7120,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7131,7 +7131,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A command that worked on a cluster, as the journal of one host or of the workstation tells.</maml:para>
+          <maml:para>One run of a command on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7233,7 +7233,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+          <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7401,7 +7401,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7412,7 +7412,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One key a host presents. The host has proved that it holds the key; whether it is the right host is for the reader to compare.</maml:para>
+          <maml:para>A public key that an SSH host presents. The handshake verified that the host has the private key. The user must still compare the fingerprint to confirm the host's identity.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7522,7 +7522,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A staging folder and what it holds.</maml:para>
+          <maml:para>A staging folder and its contents.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7692,7 +7692,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7703,7 +7703,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>What a member will be called and where it will be reached, known before it exists.</maml:para>
+          <maml:para>The IDs and URLs that a member will have, computed from the topology before the member exists.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8040,7 +8040,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8060,7 +8060,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One certificate of a member that was signed elsewhere and imported, while others of the member are still missing. When all four are there, an EtcdCertificateSet comes in its place.</maml:para>
+          <maml:para>An imported, externally signed certificate of a member that still lacks other certificates. When the member has all four certificates, the import returns an EtcdCertificateSet instead.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8292,7 +8292,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8303,7 +8303,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The etcd certificate authority in the staging folder, &lt;staging&gt;/pki/etcd/ca.crt and ca.key.</maml:para>
+          <maml:para>The etcd CA in the staging folder: &lt;staging&gt;/pki/etcd/ca.crt and ca.key.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8767,7 +8767,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8778,7 +8778,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8952,7 +8952,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9082,7 +9082,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Everything that will change on the workstation and on the hosts, before it changes. Immutable, and without any secret: contents of keys are hashes. What is right already has no step.</maml:para>
+          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9203,7 +9203,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9655,7 +9655,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -9666,7 +9666,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9974,7 +9974,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -10340,7 +10340,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -10761,7 +10761,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -11079,7 +11079,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Everything that will change on the workstation and on the hosts, before it changes. Immutable, and without any secret: contents of keys are hashes. What is right already has no step.</maml:para>
+          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -11090,7 +11090,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -11352,7 +11352,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -11363,7 +11363,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A figure of a member, beside the limit that etcd's documentation has for it.</maml:para>
+          <maml:para>A metric of a member, with the limit that the etcd documentation recommends.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -11668,7 +11668,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -11679,7 +11679,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A running cluster as it is: who votes, who serves, and what one more loss would mean.</maml:para>
+          <maml:para>The quorum status of a running cluster: its voters, their health, and its fault tolerance.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12055,7 +12055,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12066,7 +12066,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12243,7 +12243,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12254,7 +12254,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The etcd certificate authority in the staging folder, &lt;staging&gt;/pki/etcd/ca.crt and ca.key.</maml:para>
+          <maml:para>The etcd CA in the staging folder: &lt;staging&gt;/pki/etcd/ca.crt and ca.key.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12455,7 +12455,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12466,7 +12466,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A certificate request in the staging folder, to be signed by a CA whose key is elsewhere.</maml:para>
+          <maml:para>A certificate signing request (CSR) in the staging folder, to be signed by an external CA.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12667,7 +12667,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12983,7 +12983,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12994,7 +12994,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The part of a control plane's kubeadm configuration that names this etcd, etcd.external.</maml:para>
+          <maml:para>The etcd.external section of a kubeadm configuration, which points a control plane to this cluster.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -13203,7 +13203,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -13577,7 +13577,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One etcd member: its name, the address its peers and clients use, and how its host is reached. PowerShell converts a string infra0=10.0.0.6; a name alone equals every member of that name, so that Where-Object Member -eq infra0 finds it.</maml:para>
+          <maml:para>One etcd member: its name, the address that peers and clients use, and the SSH target of its host. PowerShell converts a string infra0=10.0.0.6 to this type. A member with only a name equals any member with that name, so Where-Object Member -eq infra0 works.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -14341,7 +14341,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -15884,7 +15884,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One etcd member: its name, the address its peers and clients use, and how its host is reached. PowerShell converts a string infra0=10.0.0.6; a name alone equals every member of that name, so that Where-Object Member -eq infra0 finds it.</maml:para>
+          <maml:para>One etcd member: its name, the address that peers and clients use, and the SSH target of its host. PowerShell converts a string infra0=10.0.0.6 to this type. A member with only a name equals any member with that name, so Where-Object Member -eq infra0 works.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -15895,7 +15895,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16330,7 +16330,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -16341,7 +16341,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16840,7 +16840,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -16851,7 +16851,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17238,7 +17238,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -17249,7 +17249,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17518,7 +17518,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A backup of a cluster on the workstation: a snapshot of its data, and beside it what the cluster was made of.</maml:para>
+          <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18167,7 +18167,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -18178,7 +18178,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18626,7 +18626,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -18637,7 +18637,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18966,7 +18966,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -18977,7 +18977,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19585,7 +19585,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -19596,7 +19596,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19903,7 +19903,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -19914,7 +19914,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20236,7 +20236,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -20247,7 +20247,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20881,7 +20881,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -20892,7 +20892,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The health of one endpoint, as etcdctl endpoint health and endpoint status judge it.</maml:para>
+          <maml:para>The health of one endpoint, as etcdctl endpoint health and endpoint status report it.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -21300,7 +21300,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -21311,7 +21311,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One endpoint of etcd that a control plane was told of, or should be. It names no Member: piped into the next cmdlet it means the whole cluster.</maml:para>
+          <maml:para>An etcd endpoint that is in a control plane's configuration or is missing from it. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -21371,7 +21371,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>One row a check, of every host, what matters most first; a host that cannot be reached has a row that says why, and the others have all of theirs. Severity Error: the cluster cannot be built or would lose data. Warning: it can, and somebody should look. Each row says what to do. about_EtcdHa_Errors explains the ErrorId of a row.</maml:para>
+      <maml:para>Problems come first, followed by one row per host that counts the passed checks. -Detailed returns every check. An unreachable host has one row with the reason. Severity Error: the cluster cannot be built or would lose data. Warning: it can, and somebody should look. Each row says what to do. about_EtcdHa_Errors explains the ErrorId of a row.</maml:para>
       <maml:para>Checked are: SSH and sudo; shell and systemd; the member's address; the clock against the median of the hosts, corrected by the time the answer took; swap; the host's name, of which etcd's pod has its own; cgroups; inotify's limits; the kubelet and its version; kubeadm, where it is wanted; the container runtime and its cgroup driver; the etcd image, and the sandbox image every pod begins with; who holds the client, peer and metrics port; free bytes and inodes; how long small writes take to the disk; whether root can write where files go; SELinux and AppArmor; whose data the data directory holds, by member and cluster ID; certificates, manifest and other files in the manifest folder that are there already.</maml:para>
       <maml:para>Between the hosts real connections are tried, each to the client and peer port of each other, both ways. Where nothing listens yet and no manifest is, systemd-socket-activate does for that time; it ends with the check, and after 45 seconds in any case. Directories named .etcdha.* are made and removed to see whether root can write and how fast; never in the manifest folder. Nothing is pulled, installed or configured.</maml:para>
       <maml:para>-ThrottleLimit counts hosts; the hosts of one cluster are always looked at together.</maml:para>
@@ -21815,7 +21815,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -21826,7 +21826,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One check of one host before anything is touched.</maml:para>
+          <maml:para>The result of one preflight check on one host.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -22188,7 +22188,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -22199,7 +22199,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One file (or directory) of the page's lists, checked on a host.</maml:para>
+          <maml:para>The result of checking a file or directory on a host against the file lists in the kubeadm guide.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -22606,7 +22606,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -22617,7 +22617,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Whether a step may be taken on a running cluster, with the arithmetic behind it.</maml:para>
+          <maml:para>The quorum guard's decision on whether an action on a running cluster is safe, with the member counts behind the decision.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -23038,7 +23038,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A snapshot file and what is in it. What could not be read for damage is null.</maml:para>
+          <maml:para>A snapshot file and its contents. A value that could not be read because the file is damaged is null.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -23513,7 +23513,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -23524,7 +23524,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One gate before a running cluster gets another version of etcd.</maml:para>
+          <maml:para>The result of one check before an etcd upgrade.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -23917,7 +23917,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -23928,7 +23928,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24249,7 +24249,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -24260,7 +24260,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24591,7 +24591,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -24602,7 +24602,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -24883,7 +24883,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -24894,7 +24894,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A command that worked on a cluster, as the journal of one host or of the workstation tells.</maml:para>
+          <maml:para>One run of a command on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25356,7 +25356,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -25367,7 +25367,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25771,7 +25771,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -25782,7 +25782,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26396,7 +26396,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -26407,7 +26407,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27091,7 +27091,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -27102,7 +27102,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27474,7 +27474,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A whole etcd cluster as wanted: its members and everything they have in common. Made by New-EtcdTopology or Import-EtcdTopology, which validate it; every later step takes it.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -27485,7 +27485,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: how it ended, what became of each phase, and what it found. It holds no secret. The error of a failed run has it in Operation.</maml:para>
+          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>

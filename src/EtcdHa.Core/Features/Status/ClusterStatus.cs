@@ -42,9 +42,11 @@ internal static class ClusterStatus
             .. quorum.Topology.Members.Where(m => quorum.IsListKnown && quorum.Members.All(known => known.Member?.Name != m.Name))
                 .Select(m => $"{m.Name} is in the topology but is not a member of the cluster"),
             .. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving && !IsComplete(m.Health))
-                .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } failed ? failed.Error : "answers reads but reports no status")}"),
+                .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } failed ? failed.Error : "reports no status")}"),
             .. If(pending.Length > 0, $"not promoted to voter yet: {string.Join(", ", pending)}"),
-            .. If(versions.DistinctBy(EtcdImage.MinorOf).Count() > 1, $"the members run different minor versions: {string.Join(" and ", versions)}"),
+            .. If(
+                versions.DistinctBy(EtcdImage.MinorOf).Count() > 1,
+                $"the members run different minor versions: {string.Join(" and ", versions)}"),
             .. fullest is var (size, quota) && size >= QuotaWarningRatio * quota
                 ? [$"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota"] : Array.Empty<string>(),
             .. If(lag >= MaxLag, $"a member is {lag} entries behind"),

@@ -10,8 +10,9 @@ namespace EtcdHa.Commands;
 
 /// <summary>Looks at every host before anything is touched: is it fit for the cluster, and do the hosts reach each other.</summary>
 /// <remarks>
-/// <para>One row a check, of every host, what matters most first; a host that cannot be reached has a row that says why, and the others
-/// have all of theirs. Severity Error: the cluster cannot be built or would lose data. Warning: it can, and somebody should look. Each row
+/// <para>Problems come first, followed by one row per host that counts the passed checks. -Detailed returns every check. An unreachable
+/// host has one row with the reason.
+/// Severity Error: the cluster cannot be built or would lose data. Warning: it can, and somebody should look. Each row
 /// says what to do. about_EtcdHa_Errors explains the ErrorId of a row.</para>
 /// <para>Checked are: SSH and sudo; shell and systemd; the member's address; the clock against the median of the hosts, corrected by the
 /// time the answer took; swap; the host's name, of which etcd's pod has its own; cgroups; inotify's limits; the kubelet and its version;

@@ -27,7 +27,7 @@ public sealed class MemberStatusesTests
         (EtcdMemberState.Down, "systemctl start kubelet", Down, Host(2) with { IsKubeletRunning = false }, ""),
         (Stopped, "Start-EtcdMember", Down, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
         (DataLost, "Repair-EtcdMember", Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
-        (Unknown, "Repair-EtcdMember -Member infra2 -Address <new host>", Down with { Service = EtcdMemberService.Unknown }, null, ""),
+        (Unknown, "Get-EtcdRecoveryOption", Down with { Service = EtcdMemberService.Unknown }, null, ""),
 
         // Half-done joins.
         (Learning, "Repair-EtcdMember", Down with { IsLearner = true, Health = Follows }, Host(2), ""),

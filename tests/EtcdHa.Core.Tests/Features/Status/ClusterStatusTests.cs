@@ -57,20 +57,20 @@ public sealed class ClusterStatusTests
     {
         EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsListKnown = false }, null, [], Now);
 
-        Assert.Equal((Unknown, "no member told who the members are"), (status.State, status.Reason));
+        Assert.Equal((Unknown, "no member returned the member list"), (status.State, status.Reason));
     }
 
     public static TheoryData<string, EtcdEndpointHealth, EtcdClusterState, string> Troubles { get; } = new()
     {
         { "alarm", Health with { Alarms = ["NOSPACE"] }, AtRisk, "" },
-        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database has 1.7 kB of 2.0 kB" },
+        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database uses 1.7 kB of its 2.0 kB quota" },
         { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "a member is 6000 entries behind" },
-        { "versions", Health with { Version = "3.6.14" }, Degraded, "the members run 3.5.33 and 3.6.14" },
+        { "versions", Health with { Version = "3.6.14" }, Degraded, "the members run different minor versions: 3.5.33 and 3.6.14" },
         { "patches", Health with { Version = "3.5.34" }, Ok, "" },
-        { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate ends 2027-01-21 08:00:00 UTC" },
+        { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate expires on 2027-01-21 08:00:00 UTC" },
         { "alarms not read", Health with { Healthy = false, Error = "Unable to fetch the alarm list" }, Degraded, "infra0: Unable to fetch the alarm list" },
-        { "no status", Health with { MemberId = null }, Degraded, "infra0: it serves and told no status" },
-        { "no version", Health with { Version = "lies" }, Degraded, "the members run 3.5.33 and lies" },
+        { "no status", Health with { MemberId = null }, Degraded, "infra0: reports no status" },
+        { "no version", Health with { Version = "lies" }, Degraded, "the members run different minor versions: 3.5.33 and lies" },
     };
 
     [Theory]
@@ -100,14 +100,14 @@ public sealed class ClusterStatusTests
         EtcdQuorum quorum = Quorum("SSSSS");
         EtcdClusterStatus status = ClusterStatus.Of(quorum with { Members = [.. quorum.Members.Take(4)] }, null, [], Now);
 
-        Assert.Equal((Degraded, 4, "infra4 is in the topology and not a member"), (status.State, status.Voters, status.Reason));
+        Assert.Equal((Degraded, 4, "infra4 is in the topology but is not a member of the cluster"), (status.State, status.Voters, status.Reason));
     }
 
     [Fact]
     public void One_without_a_leader_does_not_say_that_the_others_are_lost()
     {
-        Assert.StartsWith("infra0: no leader, and no other member could be asked", Status("L??").Reason, StringComparison.Ordinal);
-        Assert.StartsWith("the quorum is lost", Status("NNN").Reason, StringComparison.Ordinal);
+        Assert.StartsWith("infra0: no leader, and no other member is reachable", Status("L??").Reason, StringComparison.Ordinal);
+        Assert.StartsWith("quorum is lost", Status("NNN").Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed partial class ReportHtmlTests
                 "Hosts",
                 "  Member | Host | kubelet | Container runtime | Image and digest",
                 "Backups",
-                "  Member | Schedule | Last backup | Next run",
+                "  Member | Timer | Last backup | Next run",
                 "  Backup file | Time | Revision | Size | State",
                 "Plan and run",
                 "  # | Member | Step | Reason | Before and after | Result",
@@ -144,7 +144,6 @@ public sealed partial class ReportHtmlTests
     public void The_report_has_the_backups_of_this_cluster_and_the_control_plane_certificates()
     {
         ClusterReport report = SampleReport.WithProblems();
-        File.WriteAllText("/tmp/out-report.html", ReportHtml.Write(report)); // TEMP
 
         Assert.Equal(["/backups/production-6.db", "/backups/production-30.db"], Section(report, "backups").Descendants("code").Select(c => c.Value));
         Assert.Contains(report.Summary.Findings, finding => finding.Text.Contains("Stale", StringComparison.Ordinal));

@@ -50,7 +50,7 @@ internal static class SampleReport
             {
                 Topology = Topology,
                 Time = Now,
-                Hosts = [.. Topology.Members.Select(member => new EtcdBackupScheduleHost(member, EtcdBackupScheduleState.Ok, "") { Interval = TimeSpan.FromHours(6), LastBackup = Now.AddDays(-2), NextRun = Now.AddHours(1) })],
+                Hosts = [.. Topology.Members.Select(member => new EtcdBackupScheduleHost(member, EtcdBackupScheduleState.Ok, "the last backup is 2 days old") { Interval = TimeSpan.FromHours(6), LastBackup = Now.AddDays(-2), NextRun = Now.AddHours(1) })],
             },
             ControlPlane =
             [

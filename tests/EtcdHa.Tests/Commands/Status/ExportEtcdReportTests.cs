@@ -20,7 +20,10 @@ public sealed class ExportEtcdReportTests : CommandTest
         Assert.Null(result.Terminating);
         Assert.Empty(result.Output);
         Assert.Equal(["infra0", "infra1", "infra2"], result.Errors.Select(e => e.ErrorDetails.Message.Split(':')[0]).Order());
-        Assert.Contains("health is not asked", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Collection(
+            result.Warnings,
+            warning => Assert.Contains("does not include a health check", warning, StringComparison.Ordinal),
+            warning => Assert.Contains($"written to {Folder["report.json"]}", warning, StringComparison.Ordinal));
         using var report = JsonDocument.Parse(File.ReadAllText(Folder["report.json"]));
         JsonElement root = report.RootElement;
         Assert.Equal(JsonValueKind.Null, root.GetProperty("summary").GetProperty("healthy").ValueKind);

@@ -19,7 +19,20 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
 
         using IDisposable _ = Hosts[2].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd");
         object[] plugin = Run<object>($"$status = {Status} | Export-EtcdStatus -Format Nagios; \"$status\"; $status.ExitCode").ToArray();
-        Assert.Contains($"AtRisk, 2 of 3 serve: one more loss stops the cluster; {Hosts[2].Name}: ", (string)plugin[0], StringComparison.Ordinal);
+        Assert.Contains($"AtRisk, 2 of 3 healthy: one more failure stops the cluster; {Hosts[2].Name}: ", (string)plugin[0], StringComparison.Ordinal);
         Assert.Equal(1, plugin[1]);
+    }
+
+    [LabFact]
+    public void U6_Status_members_and_recovery_options_name_the_replacement_of_a_dead_host()
+    {
+        string repair = $"Repair-EtcdMember -Member {Hosts[2].Name} -Address <new host>";
+        using IDisposable _ = Firewall.Drop($"ip daddr {Hosts[2].Address} tcp dport {{ 22, 2379, 2380 }}");
+
+        Assert.All(["Get-EtcdCluster", "Get-EtcdMember", "Get-EtcdRecoveryOption"], command =>
+        {
+            string shown = Run<string>($"$rows = $topology | {command} -StagingPath $staging; $rows | Out-String -Width 300").Single();
+            Assert.Contains(repair, shown, StringComparison.Ordinal);
+        });
     }
 }

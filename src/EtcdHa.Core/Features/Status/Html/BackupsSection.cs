@@ -14,10 +14,11 @@ internal static class BackupsSection
         ? Note("The topology has no backup schedule. Register-EtcdBackupSchedule creates one.")
         : Markup.Join(
         [
+            Markup.Of($"<p>Backup schedule: {ScheduleState(backups.ScheduleState)}</p>\n"),
             Note(backups.IntervalHours is { } hours
                 ? $"The hosts are scheduled to take a backup every {ReportText.Hours(hours)}."
                 : "The topology has a backup schedule, but no backup timer was found on the hosts."),
-            Table("schedule", ["Member", "Schedule", "Last backup", "Next run"], Body(backups.Hosts.Select(Host))),
+            Table("schedule", ["Member", "Timer", "Last backup", "Next run"], Body(backups.Hosts.Select(Host))),
         ]);
 
     private static Markup Files(ReportBackups backups) => backups.Files.Count == 0
@@ -30,7 +31,7 @@ internal static class BackupsSection
 
     private static Markup Host(ReportBackupHost host) => Row(
         Text(host.Member),
-        Lines(State(host.State == nameof(EtcdBackupScheduleState.Ok) ? Tone.Good : Tone.Bad, host.State), Small(host.Reason)),
+        Lines(ScheduleState(host.State), Small(host.Reason)),
         Moment(host.LastBackup),
         Moment(host.NextRun));
 
@@ -40,6 +41,8 @@ internal static class BackupsSection
         Text(backup.Revision?.ToString(CultureInfo.InvariantCulture)),
         Text(EtcdHealthText.Size(backup.Size)),
         backup.Verified ? State(Tone.Good, "verified") : State(Tone.Bad, "not verified"));
+
+    private static Markup ScheduleState(string state) => State(state == nameof(EtcdBackupScheduleState.Ok) ? Tone.Good : Tone.Bad, state);
 
     private static Markup Moment(DateTimeOffset? time) => time is { } known ? Text(ReportText.Moment(known)) : Unknown;
 }

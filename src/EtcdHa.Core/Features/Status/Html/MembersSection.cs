@@ -71,7 +71,8 @@ internal static class MembersSection
     {
         ReportHost host = member.Host;
         return host.Problem is { } problem
-            ? Row(Text(member.Name), Lines(Code(host.SshTarget), State(Tone.Bad, "not inspected"), Small(problem)), Unknown, Unknown, Unknown)
+            ? Row(
+                Text(member.Name), Lines(Code(host.SshTarget), State(Tone.Bad, "not inspected"), Small(problem)), Unknown, Unknown, Unknown)
             : Row(
                 Text(member.Name),
                 Lines(Code(host.SshTarget), Small(host.HostName), Small(host.OperatingSystem), Small(host.Kernel)),

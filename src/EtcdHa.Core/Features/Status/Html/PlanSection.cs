@@ -19,7 +19,8 @@ internal static class PlanSection
         (string Name, Markup Value)[] run = report.Run is not { } done ? [] :
         [
             ("Run", Lines(Code(done.RunId), Small($"{done.Command} by {done.Operator} with EtcdHa {done.ModuleVersion}"))),
-            ("Start and end", Text($"{ReportText.Moment(done.StartedAt)}, {(done.EndedAt is { } end ? ReportText.Moment(end) : "not finished")}"
+            ("Start and end", Text(
+                $"{ReportText.Moment(done.StartedAt)}, {(done.EndedAt is { } end ? ReportText.Moment(end) : "not finished")}"
                 + (done.DurationSeconds is { } seconds ? $" ({ReportText.Duration(seconds)})" : ""))),
             ("Outcome", Lines(
                 State(done.Outcome is "Completed" or "Unchanged" ? Tone.Good : Tone.Bad, Word(done.Outcome)), Small(done.Reason))),

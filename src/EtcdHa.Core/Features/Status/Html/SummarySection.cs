@@ -13,7 +13,7 @@ internal static class SummarySection
         return Of($"""
             <header>
             <p class="kind">etcd cluster report</p>
-            <h1>{report.Cluster.Name}</h1>
+            <h1>{report.Cluster.Name.Replace(",", ", ", StringComparison.Ordinal)}</h1>
             <p class="origin">{seen} with EtcdHa {origin.ModuleVersion}. All times are UTC.</p>
             </header>
             <section id="summary" aria-label="Summary">
