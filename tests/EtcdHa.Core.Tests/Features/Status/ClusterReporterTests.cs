@@ -76,7 +76,7 @@ public sealed class ClusterReporterTests
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
         Assert.Contains(report.Summary.Findings, f => f is { Member: "infra0", Text: "the kubelet is failed (failed)" });
-        Assert.Contains(report.Summary.Findings, f => f.Text.StartsWith("the manifest names registry.example/etcd:1", StringComparison.Ordinal));
+        Assert.Contains(report.Summary.Findings, f => f.Text.StartsWith("the manifest uses registry.example/etcd:1", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class ClusterReporterTests
 
         Assert.All(report.Files, f => Assert.True(f.Right, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.Null(report.Summary.PendingChanges);
-        Assert.Contains("no staging folder", report.Summary.PendingProblem, StringComparison.Ordinal);
+        Assert.Contains("no certificates", report.Summary.PendingProblem, StringComparison.Ordinal);
     }
 
     [Fact]
