@@ -10,8 +10,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Runs preflight checks on every host and tests the network connections between the hosts.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each check and host, the most severe first. An unreachable host gets one row with the reason, and
-/// the other hosts are still checked.</para>
+/// <para>Problems come first, followed by one row per host that counts the passed checks. -Detailed returns every check. An unreachable
+/// host gets one row with the reason, and the other hosts are still checked.</para>
 /// <para>The severity Error means that the cluster cannot be built or would lose data. Warning means that the cluster can be built, but you
 /// should review the finding. Each row includes a remedy. about_EtcdHa_Errors explains the ErrorId of a row.</para>
 /// <para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, the host name (which is part of the pod name),
