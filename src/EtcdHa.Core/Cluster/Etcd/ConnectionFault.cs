@@ -1,17 +1,20 @@
 using System.ComponentModel;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Says why a connection broke, in Go's words where etcdctl has some (<c>connect: connection refused</c>).</summary>
+/// <summary>Describes why a connection failed. Where etcdctl has a message for the failure, the same message is used, such as
+/// <c>connect: connection refused</c>.</summary>
 internal static partial class ConnectionFault
 {
-    /// <summary>etcdctl's text for everything that took too long.</summary>
+    /// <summary>The message of etcdctl for any timeout.</summary>
     public const string TooLate = "context deadline exceeded";
 
-    /// <summary>Why a name was not resolved.</summary>
+    /// <summary>Describes a failed DNS lookup.</summary>
     public static string OfLookup(Exception error, string host) => error switch
     {
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData } => $"lookup {host}: no such host",
@@ -19,7 +22,7 @@ internal static partial class ConnectionFault
         _ => $"{TooLate} (looking up {host})",
     };
 
-    /// <summary>Why no connection came about; who was to make it for us says it best.</summary>
+    /// <summary>Describes a failed TCP connection. An error from an SSH tunnel keeps its own message.</summary>
     public static string OfDial(Exception error, string host, int port)
     {
         string address = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
@@ -31,60 +34,56 @@ internal static partial class ConnectionFault
         };
     }
 
-    /// <summary>Why TLS did not come about, when the server's certificate was not the reason.</summary>
-    /// <param name="credentials">What the client showed; null: nothing.</param>
-    public static string OfHandshake(Exception error, EtcdClientCredentials? credentials, DateTimeOffset now)
+    /// <summary>True for the exceptions that a TLS handshake can throw on any operating system.</summary>
+    public static bool IsTlsError(Exception error) => error is IOException or AuthenticationException or OperationCanceledException
+        or Win32Exception or CryptographicException or NotSupportedException;
+
+    /// <summary>Describes a TLS failure during the handshake, or before the server's first answer.</summary>
+    /// <param name="error">The exception of the TLS library, or null if the server closed the connection normally.</param>
+    /// <param name="credentials">The credentials that the client presented, or null if it presented none.</param>
+    public static EtcdConnectionException OfTls(
+        Exception? error, TlsRecordStream records, EtcdClientCredentials? credentials, DateTimeOffset now)
     {
-        if (error is OperationCanceledException)
+        TlsFailure failure = Classify(error, records);
+        string alert = records.Alert is { } sent and not TlsAlert.CloseNotify
+            ? $" ({WordStart().Replace(sent.ToString(), " ").ToLowerInvariant()})"
+            : "";
+        bool isRefusal = failure is TlsFailure.CertificateRefused or TlsFailure.ClosedAfterCertificate;
+        string? fault = isRefusal && credentials is not null ? CertificateFault.OfClient(credentials, now) : null;
+        string message = failure switch
         {
-            return $"{TooLate} (TLS handshake)";
-        }
-
-        if (Alert(error) is { } alert)
-        {
-            return credentials is not null
-                && (alert.Contains("certificate", StringComparison.Ordinal) || alert.Contains("unknown ca", StringComparison.Ordinal))
-                ? Refused(alert, credentials, now)
-                : $"server broke off the TLS handshake ({alert})";
-        }
-
-        return IsClosed(error) ? "server closed the connection during the TLS handshake" : "server does not speak TLS";
-    }
-
-    /// <summary>The text of a refused client certificate, with the reason where it can be seen from here.</summary>
-    public static string Refused(string? alert, EtcdClientCredentials credentials, DateTimeOffset now)
-    {
-        string? fault = CertificateFault.OfClient(credentials, now);
-        string heard = alert is null ? "" : $" ({alert})";
-        return (alert, fault) switch
-        {
-            (null, null) => "server closed the connection after the TLS handshake; it may have refused the client certificate",
-            (_, null) => $"server refused the client certificate{heard}",
-            _ => $"server refused the client certificate{heard}: it {fault}",
+            _ when fault is not null => $"server refused the client certificate{alert}: it {fault}",
+            TlsFailure.TimedOut => $"{TooLate} (TLS handshake)",
+            TlsFailure.NotTls => "server did not answer with TLS",
+            TlsFailure.CertificateRefused when credentials is null => $"server requires a client certificate{alert}",
+            TlsFailure.CertificateRefused => $"server refused the client certificate{alert}",
+            TlsFailure.ClosedAfterCertificate => "server closed the connection; it may have refused the client certificate",
+            TlsFailure.OtherAlert when records.Alert == TlsAlert.ProtocolVersion
+                => "server and this computer have no TLS version in common; check etcd's tls-min-version",
+            TlsFailure.OtherAlert => $"server aborted the TLS handshake{alert}",
+            TlsFailure.Closed => "server closed the connection during the TLS handshake",
+            _ => "TLS handshake failed: " + RemoteText.Clean(error!.GetBaseException().Message.ReplaceLineEndings(" ").TrimEnd('.')),
         };
+        return new EtcdConnectionException(message, error) { Tls = failure };
     }
 
-    /// <summary>The TLS alert the server sent, in RFC 8446's words with spaces; null when none was heard.</summary>
-    public static string? Alert(Exception? error)
+    private static TlsFailure Classify(Exception? error, TlsRecordStream records) => records switch
     {
-        for (; error is not null; error = error.InnerException)
-        {
-            if (OpenSslAlert().Match(error.Message) is { Success: true } match)
-            {
-                return match.Groups[1].Value;
-            }
+        { IsNotTls: true } => TlsFailure.NotTls,
+        _ when error is OperationCanceledException => TlsFailure.TimedOut,
+        { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
+            or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
 
-            if (error is Win32Exception { NativeErrorCode: var code } and not SocketException && SchannelAlert(code) is { } alert)
-            {
-                return alert;
-            }
-        }
+        // TLS 1.2 has no alert for a missing certificate. Before the client's answer, the same alert means "no common cipher suite".
+        { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
+        { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 
-        return null;
-    }
-
-    private static bool IsClosed(Exception error) => error is IOException
-        || error is AuthenticationException { InnerException: IOException };
+        // The description is encrypted. At this point, the certificate is the only thing that the server has left to check.
+        { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
+        _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
+            => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,
+        _ => TlsFailure.Local,
+    };
 
     private static string Words(SocketException error) => error.SocketErrorCode switch
     {
@@ -97,16 +96,6 @@ internal static partial class ConnectionFault
         _ => error.Message.ReplaceLineEndings(" "),
     };
 
-    // SEC_E_* of winerror.h, as Schannel maps alerts.
-    private static string? SchannelAlert(int code) => unchecked((uint)code) switch
-    {
-        0x80090325 => "unknown ca",
-        0x80090327 => "certificate unknown",
-        0x80090328 => "certificate expired",
-        0x80090349 => "bad certificate",
-        _ => null,
-    };
-
-    [GeneratedRegex(@"alert ((?:[a-z]+ ?)+[a-z])$", RegexOptions.CultureInvariant)]
-    private static partial Regex OpenSslAlert();
+    [GeneratedRegex("(?<=[a-z])(?=[A-Z])", RegexOptions.CultureInvariant)]
+    private static partial Regex WordStart();
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -58,7 +57,7 @@ internal sealed partial class EtcdConnection : IDisposable
     public static async Task<EtcdConnection> OpenAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
-        SslStream stream = await SecureAsync(endpoint, credentials, [SslApplicationProtocol.Http2], cancellation);
+        (SslStream stream, _) = await SecureAsync(endpoint, credentials, [SslApplicationProtocol.Http2], cancellation);
         if (stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2)
         {
             return new EtcdConnection(endpoint, stream);
@@ -79,12 +78,8 @@ internal sealed partial class EtcdConnection : IDisposable
     {
         try
         {
-            SslStream stream = await SecureAsync(endpoint, credentials, [SslApplicationProtocol.Http2], cancellation);
-            await using (stream)
-            {
-                int read = await stream.ReadAsync(new byte[1], cancellation);
-                return read == 0 ? ConnectionFault.Refused(null, credentials, DateTimeOffset.UtcNow) : null;
-            }
+            await RequireAnswerAsync(endpoint, credentials, [SslApplicationProtocol.Http2], [], cancellation);
+            return null;
         }
         catch (EtcdConnectionException error)
         {
@@ -93,10 +88,6 @@ internal sealed partial class EtcdConnection : IDisposable
         catch (OperationCanceledException)
         {
             return null;
-        }
-        catch (IOException error)
-        {
-            return ConnectionFault.Refused(ConnectionFault.Alert(error), credentials, DateTimeOffset.UtcNow);
         }
     }
 
@@ -117,19 +108,10 @@ internal sealed partial class EtcdConnection : IDisposable
     {
         try
         {
-            SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
-            await using (stream)
-            {
-                await stream.WriteAsync(Request("/version"), cancellation);
-                return await stream.ReadAsync(new byte[1], cancellation) > 0;
-            }
+            await RequireAnswerAsync(endpoint, credentials, [], Request("/version"), cancellation);
+            return true;
         }
-        catch (EtcdConnectionException error) when (ConnectionFault.Alert(error.InnerException) is not null)
-        {
-            // TLS 1.2.
-            return false;
-        }
-        catch (IOException)
+        catch (EtcdConnectionException error) when (error.IsClientRefused)
         {
             return false;
         }
@@ -156,7 +138,7 @@ internal sealed partial class EtcdConnection : IDisposable
     private static async Task<string?> GetAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex desired, CancellationToken cancellation)
     {
-        SslStream stream = await SecureAsync(endpoint, credentials, [], cancellation);
+        (SslStream stream, _) = await SecureAsync(endpoint, credentials, [], cancellation);
         using var reader = new StreamReader(stream);
         try
         {
@@ -179,10 +161,38 @@ internal sealed partial class EtcdConnection : IDisposable
     [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
     private static partial Regex CommandLine();
 
-    private static async Task<SslStream> SecureAsync(
+    // Connects, sends the request if there is one, and waits for the server's first byte.
+    private static async Task RequireAnswerAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, byte[] request,
+        CancellationToken cancellation)
+    {
+        (SslStream stream, TlsRecordStream records) = await SecureAsync(endpoint, credentials, protocols, cancellation);
+        await using (stream)
+        {
+            try
+            {
+                if (request.Length > 0)
+                {
+                    await stream.WriteAsync(request, cancellation);
+                }
+
+                if (await stream.ReadAsync(new byte[1], cancellation) == 0)
+                {
+                    throw ConnectionFault.OfTls(null, records, credentials, DateTimeOffset.UtcNow);
+                }
+            }
+            catch (Exception error) when (error is not OperationCanceledException && ConnectionFault.IsTlsError(error))
+            {
+                throw ConnectionFault.OfTls(error, records, credentials, DateTimeOffset.UtcNow);
+            }
+        }
+    }
+
+    private static async Task<(SslStream Stream, TlsRecordStream Records)> SecureAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, CancellationToken cancellation)
     {
-        var stream = new SslStream(await DialAsync(endpoint, cancellation));
+        var records = new TlsRecordStream(await DialAsync(endpoint, cancellation));
+        var stream = new SslStream(records);
         string? fault = null;
         var options = new SslClientAuthenticationOptions
         {
@@ -201,13 +211,14 @@ internal sealed partial class EtcdConnection : IDisposable
         try
         {
             await stream.AuthenticateAsClientAsync(options, cancellation);
-            return stream;
+            return (stream, records);
         }
-        catch (Exception error) when (error is IOException or AuthenticationException or OperationCanceledException)
+        catch (Exception error) when (ConnectionFault.IsTlsError(error))
         {
             await stream.DisposeAsync();
-            throw new EtcdConnectionException(
-                fault ?? ConnectionFault.OfHandshake(error, credentials, DateTimeOffset.UtcNow), error);
+            throw fault is null
+                ? ConnectionFault.OfTls(error, records, credentials, DateTimeOffset.UtcNow)
+                : new EtcdConnectionException(fault, error);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Cluster.Etcd;
@@ -14,7 +13,8 @@ internal static class ServedCertificate
     public static async Task<string> ReadAsync(EtcdEndpoint endpoint, X509Certificate2? client, CancellationToken cancellation)
     {
         string? shown = null;
-        await using var stream = new SslStream(await EtcdConnection.DialAsync(endpoint, cancellation));
+        var records = new TlsRecordStream(await EtcdConnection.DialAsync(endpoint, cancellation));
+        await using var stream = new SslStream(records);
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = endpoint.Host,
@@ -38,9 +38,9 @@ internal static class ServedCertificate
         {
             await stream.AuthenticateAsClientAsync(options, cancellation);
         }
-        catch (Exception error) when (error is IOException or AuthenticationException or OperationCanceledException)
+        catch (Exception error) when (ConnectionFault.IsTlsError(error))
         {
-            return shown ?? throw new EtcdConnectionException(ConnectionFault.OfHandshake(error, null, DateTimeOffset.UtcNow), error);
+            return shown ?? throw ConnectionFault.OfTls(error, records, null, DateTimeOffset.UtcNow);
         }
 
         return shown ?? throw new EtcdConnectionException("server sent no certificate");

@@ -93,7 +93,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(plain), _credentials).Guarded();
 
-        Assert.Equal("server does not speak TLS", row.Error);
+        Assert.Equal("server did not answer with TLS", row.Error);
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(refusing), _credentials).Guarded();
 
-        Assert.Equal("server closed the connection after the TLS handshake; it may have refused the client certificate", row.Error);
+        Assert.Equal("server closed the connection; it may have refused the client certificate", row.Error);
     }
 
     [Integration]
@@ -178,14 +178,6 @@ public sealed class EtcdHealthFaultTests : IDisposable
         Assert.Equal("lookup etcd-0: no such host", ConnectionFault.OfLookup(new SocketException((int)SocketError.HostNotFound), "etcd-0"));
         Assert.Equal("context deadline exceeded (looking up etcd-0)", ConnectionFault.OfLookup(new OperationCanceledException(), "etcd-0"));
     }
-
-    [Theory]
-    [InlineData("error:0A000412:SSL routines::sslv3 alert bad certificate", "bad certificate")]
-    [InlineData("error:0A00045C:SSL routines::tlsv13 alert certificate required", "certificate required")]
-    [InlineData("error:0A000418:SSL routines::tlsv1 alert unknown ca", "unknown ca")]
-    [InlineData("error:0A00010B:SSL routines::wrong version number", null)]
-    public void An_alert_is_read_out_of_openssls_text(string message, string? alert) =>
-        Assert.Equal(alert, ConnectionFault.Alert(new IOException("outer", new InvalidOperationException(message))));
 
     [Theory]
     [InlineData("http://10.0.0.6:2379")]

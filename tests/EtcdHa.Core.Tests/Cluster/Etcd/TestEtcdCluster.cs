@@ -18,6 +18,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     private readonly List<Process> _processes = [];
     private readonly string _caPath;
     private readonly TestHost? _host;
+    private string? _tlsVersion;
 
     private TestEtcdCluster(TestCa ca, int size, TestHost? host)
     {
@@ -45,17 +46,21 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
 
     public static string? EtcdPath { get; } = Find("etcd", Environment.GetEnvironmentVariable("ETCDHA_TEST_ETCD"));
 
+    /// <summary>An etcd that has the flags for the TLS version. The lab sets the variable.</summary>
+    public static string? NewestEtcdPath { get; } = Environment.GetEnvironmentVariable("ETCDHA_TEST_NEWEST_ETCD") is { Length: > 0 } path ? path : null;
+
     public static string? EtcdctlPath { get; } = Find("etcdctl", Path.Join(Path.GetDirectoryName(EtcdPath), "etcdctl"));
 
     /// <summary>Starts the members and waits until each says it is healthy; with an expired server certificate or a stray member, which founds a cluster of its own, it does not wait. A learner joins the others afterwards. Only the host that is given sees the processes.</summary>
     public static async Task<TestEtcdCluster> StartAsync(
         TestCa ca, int size = 3, long? quotaBytes = null, DateTimeOffset? serverNotAfter = null, int? strayMember = null, int? learner = null,
-        TestHost? host = null)
+        TestHost? host = null, string? tlsVersion = null)
     {
         Tier.RequireIntegration();
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The test cluster needs all of 127.0.0.0/8, which only Linux has.");
         Assert.SkipWhen(EtcdPath is null, "No etcd found: put it on PATH or name it in ETCDHA_TEST_ETCD.");
-        var cluster = new TestEtcdCluster(ca, size, host);
+        Assert.SkipWhen(tlsVersion is not null && NewestEtcdPath is null, "Set ETCDHA_TEST_NEWEST_ETCD to the path of etcd 3.5.8 or later.");
+        var cluster = new TestEtcdCluster(ca, size, host) { _tlsVersion = tlsVersion };
         try
         {
             int[] founders = [.. Enumerable.Range(0, size).Where(i => i != learner)];
@@ -167,7 +172,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         string[] command =
         [
             .. _host?.Namespaces.EnterPidNamespace ?? [],
-            "/bin/sh", "-c", $"sleep {LongestLife.TotalSeconds:0} && kill -KILL $$ & exec \"$@\" >'{log}' 2>&1", "sh", EtcdPath!,
+            "/bin/sh", "-c", $"sleep {LongestLife.TotalSeconds:0} && kill -KILL $$ & exec \"$@\" >'{log}' 2>&1", "sh", (_tlsVersion is null ? EtcdPath : NewestEtcdPath)!,
             $"--name=infra{i}", $"--data-dir={DataDirectory(i)}",
             $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
             $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}",
@@ -177,6 +182,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
             "--peer-client-cert-auth=true", $"--peer-trusted-ca-file={_caPath}",
             $"--peer-cert-file={Write($"peer{i}.crt", peer.certificate)}", $"--peer-key-file={Write($"peer{i}.key", peer.key)}",
             "--logger=zap", "--log-outputs=stderr", "--unsafe-no-fsync",
+            .. _tlsVersion is null ? Array.Empty<string>() : [$"--tls-min-version={_tlsVersion}", $"--tls-max-version={_tlsVersion}"],
             .. quotaBytes is null ? Array.Empty<string>() : [$"--quota-backend-bytes={quotaBytes}"],
         ];
         _processes.Add(Process.Start(command[0], command[1..]));
