@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Pipes;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 
@@ -93,7 +94,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
             NamedPipeClientStream client = new(".", pipe, PipeDirection.InOut, PipeOptions.Asynchronous);
             try
             {
-                await client.ConnectAsync(cancellationToken);
+                await ConnectAsync(client, pipe, cancellationToken);
                 return client;
             }
             catch
@@ -115,6 +116,40 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
             throw;
         }
     }
+
+    // With a timeout, .NET also waits for a pipe that does not exist. Only a pipe that is busy is worth waiting for.
+    private static async Task ConnectAsync(NamedPipeClientStream client, string pipe, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                await client.ConnectAsync(timeout: 0, cancellationToken);
+                return;
+            }
+            catch (TimeoutException)
+            {
+                if (!PipeExists(pipe))
+                {
+                    throw new FileNotFoundException("the pipe does not exist, so no agent is running");
+                }
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(10), cancellationToken);
+        }
+    }
+
+    // File.Exists would connect to the pipe and use up one of its instances (dotnet/runtime#69604).
+    private static bool PipeExists(string pipe)
+    {
+        const int ErrorFileNotFound = 2;
+        return OperatingSystem.IsWindows()
+            && (WaitNamedPipe(PipePrefix + pipe, milliseconds: 1) || Marshal.GetLastPInvokeError() != ErrorFileNotFound);
+    }
+
+    [DllImport("kernel32", EntryPoint = "WaitNamedPipeW", CharSet = CharSet.Unicode, SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern bool WaitNamedPipe(string name, uint milliseconds);
 
     private EtcdSshAuthenticationException Unavailable(Exception? cause, string reason) =>
         new(cause, EtcdError.SshAgentUnavailable, path, reason) { Subject = path };

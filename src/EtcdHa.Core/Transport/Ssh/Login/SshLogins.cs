@@ -1,3 +1,4 @@
+using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -97,6 +98,11 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
             {
                 _held = await _agent.ListAsync(cancellationToken);
                 log.Debug($"{target}: the agent {path} holds {_held.Count} keys");
+            }
+            catch (EtcdSshAuthenticationException e) when (path == SshEnvironment.WindowsAgent && e.InnerException is FileNotFoundException)
+            {
+                // Windows ships with the ssh-agent service disabled.
+                log.Debug($"{target}: no agent is running at {path}");
             }
             catch (EtcdSshAuthenticationException e)
             {

@@ -34,6 +34,30 @@ public sealed class SshAgentTests
     }
 
     [Fact]
+    public async Task A_missing_pipe_fails_without_waiting_for_the_timeout()
+    {
+        var agent = new SshAgent($@"\\.\pipe\etcdha-{Guid.NewGuid():N}", listTime: HangGuard.Never);
+
+        EtcdHaException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => agent.ListAsync(Token).Guarded());
+
+        Assert.Equal("SshAgentUnavailable", error.ErrorId);
+    }
+
+    [Theory]
+    [InlineData(SshEnvironment.WindowsAgent, 0)]
+    [InlineData(@"\\.\pipe\etcdha-missing", 1)]
+    public async Task A_missing_pipe_is_a_problem_unless_it_is_the_default_agent_of_Windows(string pipe, int problems)
+    {
+        SshEnvironment environment = new("me", "/home/me", "/known", _ => false) { DefaultAgent = pipe };
+        ResolvedSshTarget target = new SshTargetResolver(environment).Resolve(new("host"));
+
+        SshLogin login = await new SshLogins(target, new SshKeyRing(null), new(_ => { }, _ => { }, _ => { }))
+            .PrepareAsync(DateTimeOffset.UtcNow, Token);
+
+        Assert.Equal(problems, login.Skipped.Count(e => e.ErrorId == "SshAgentUnavailable"));
+    }
+
+    [Fact]
     public void Keys_are_read_and_damaged_ones_left_out()
     {
         byte[] answer =
