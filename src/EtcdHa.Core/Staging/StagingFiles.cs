@@ -130,7 +130,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             gone.Add(path);
         }
 
-        gone.ForEach(File.Delete);
+        gone.ForEach(FileRetry.Delete);
         return gone;
     });
 
@@ -159,7 +159,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             return false;
         }
 
-        Directory.Delete(path);
+        FileRetry.DeleteFolder(path, recursive: false);
         return true;
     });
 
@@ -220,7 +220,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
             if (overwrite || !HardLink.TryCreate(temporary, path))
             {
-                File.Move(temporary, path, overwrite);
+                FileRetry.Move(temporary, path, overwrite);
             }
         }
         catch (IOException) when (!overwrite && File.Exists(path))
@@ -233,7 +233,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
         finally
         {
-            TryDelete(temporary);
+            FileRetry.TryDelete(temporary);
         }
     }
 
@@ -342,18 +342,6 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     }
 
     private static string TemporaryPattern(string path) => $".{Path.GetFileName(path)}.*.tmp";
-
-    private static void TryDelete(string path)
-    {
-        try
-        {
-            File.Delete(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The error that led here says more.
-        }
-    }
 
     private static T Guard<T>(string path, Func<T> action)
     {

@@ -29,7 +29,7 @@ internal static class WorkstationFile
     {
         try
         {
-            return File.Exists(path) || Directory.Exists(path) ? File.ReadAllText(path) : null;
+            return File.Exists(path) || Directory.Exists(path) ? FileRetry.ReadAllText(path) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -47,7 +47,7 @@ internal static class WorkstationFile
         {
             var file = new FileInfo(path);
             string target = file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
-            if (File.Exists(target) && File.ReadAllText(target) == text)
+            if (File.Exists(target) && FileRetry.ReadAllText(target) == text)
             {
                 return;
             }
@@ -62,11 +62,11 @@ internal static class WorkstationFile
                     File.SetUnixFileMode(temporary, File.GetUnixFileMode(target));
                 }
 
-                File.Move(temporary, target, overwrite: true);
+                FileRetry.Replace(temporary, target);
             }
             finally
             {
-                File.Delete(temporary);
+                FileRetry.TryDelete(temporary);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -17,6 +17,7 @@ internal sealed class BackupFiles(string snapshotPath)
     public const string SnapshotExtension = ".db";
     private const string FolderExtension = ".cluster";
     private const string PartExtension = ".cluster.part";
+    private const string KeepMarker = ".keep";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -62,7 +63,21 @@ internal sealed class BackupFiles(string snapshotPath)
     /// <summary>What backups that were interrupted left in a folder a day ago or earlier.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static IReadOnlyList<string> FindLeftovers(string folder, DateTimeOffset now)
-        => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))];
+        => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))
+            .Where(f => !File.Exists(Path.Combine(f, KeepMarker)))];
+
+    /// <summary>Excludes a temporary folder from <see cref="FindLeftovers"/>, because it holds a complete snapshot.</summary>
+    public static void Keep(string part)
+    {
+        try
+        {
+            File.WriteAllBytes(Path.Combine(part, KeepMarker), []);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The caller's error tells the user where the snapshot is, so it must not be replaced by this one.
+        }
+    }
 
     /// <summary>A path for a backup that is being made.</summary>
     public static string NewPart(string folder) => Path.Combine(folder, $".{Guid.NewGuid():N}{PartExtension}");
@@ -147,8 +162,8 @@ internal sealed class BackupFiles(string snapshotPath)
     {
         string snapshot = backup.IsEncrypted ? path[..^EtcdBackup.EncryptedExtension.Length] : path;
         var files = new BackupFiles(snapshot);
-        File.Delete(files.SnapshotPath);
-        File.Delete(files.EncryptedPath);
+        FileRetry.Delete(files.SnapshotPath);
+        FileRetry.Delete(files.EncryptedPath);
         return DeleteFolder(files.Folder);
     });
 
@@ -170,7 +185,7 @@ internal sealed class BackupFiles(string snapshotPath)
 
     private static bool DeleteFolder(string folder)
     {
-        Directory.Delete(folder, recursive: true);
+        FileRetry.DeleteFolder(folder, recursive: true);
         return true;
     }
 

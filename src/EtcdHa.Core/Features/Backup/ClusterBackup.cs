@@ -149,22 +149,23 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         bool isFile = IsFile(path);
         string folder = isFile ? Path.GetDirectoryName(path)! : path;
         string part = BackupFiles.NewPart(folder);
+        bool isSaved = false;
         try
         {
             StagingFiles.CreatePrivateFolder(part);
             Task<HostFiles> looking = ObserveHostsAsync(cancellationToken);
             Task<EtcdBackup> saving = save(part);
-            await Task.WhenAll(looking, saving);
+            await Task.WhenAll(saving, looking);
             (EtcdBackup backup, HostFiles found) = (await saving, await looking);
+            isSaved = true;
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
-            BackupFiles files = isFile ? new(path) : BackupFiles.NewIn(folder, backup);
-            BackupFiles.Describe(part, backup, found.Ca, found.Manifests);
-            RequireFree(files);
-            Directory.Move(part, files.Folder);
-            part = files.Folder;
-            File.Move(Path.Combine(part, SnapshotName), files.SnapshotPath);
-            part = "";
-            return files.Read()!;
+            return Complete(part, isFile ? new(path) : BackupFiles.NewIn(folder, backup), backup, found).Read()!;
+        }
+        catch (EtcdStagingException e) when (e.Id == EtcdError.EtcdSnapshotNotRenamed)
+        {
+            isSaved = true;
+            BackupFiles.Keep(part);
+            throw;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -172,10 +173,29 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
         finally
         {
-            if (Directory.Exists(part))
+            if (!isSaved && Directory.Exists(part))
             {
-                Directory.Delete(part, recursive: true);
+                FileRetry.DeleteFolder(part, recursive: true);
             }
+        }
+    }
+
+    // Gives a downloaded backup its final name. After a failure the snapshot is kept, because the cluster may not survive to give another.
+    private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
+    {
+        string snapshot = Path.Combine(part, SnapshotName);
+        try
+        {
+            BackupFiles.Describe(part, backup, found.Ca, found.Manifests);
+            RequireFree(files);
+            FileRetry.MoveFolder(part, files.Folder);
+            snapshot = Path.Combine(files.Folder, SnapshotName);
+            FileRetry.Move(snapshot, files.SnapshotPath);
+            return files;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
+        {
+            throw SnapshotFile.NotRenamed(snapshot, files.SnapshotPath, e);
         }
     }
 
@@ -230,7 +250,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].Service == EtcdMemberService.Serving)))
                 {
-                    File.Delete(path);
+                    FileRetry.Delete(path);
                     continue;
                 }
 

@@ -25,7 +25,7 @@ internal static class SafetySnapshot
         EtcdSnapshot saved = await SnapshotDownload.SaveAsync(context.Etcd, context.Topology, source, path, null, cancellationToken);
         if (saved.Findings is [{ } damage, ..])
         {
-            File.Delete(path);
+            FileRetry.TryDelete(path);
             throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
         }
 

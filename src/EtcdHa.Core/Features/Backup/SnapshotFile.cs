@@ -8,7 +8,7 @@ internal static class SnapshotFile
     /// <param name="path">A path where nothing is yet, in a folder that is there.</param>
     /// <param name="write">Writes it.</param>
     /// <param name="check">Given the path of what was written; throws where that is not to be kept.</param>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>, <c>EtcdSnapshotNotRenamed</c>.</exception>
     public static async Task WriteAsync(string path, Func<Stream, Task> write, Func<string, Task> check)
     {
         string part = $"{path}.{Guid.NewGuid():N}.part";
@@ -28,16 +28,29 @@ internal static class SnapshotFile
                 }
 
                 await check(part);
-                File.Move(part, path);
             }
-            finally
+            catch
             {
-                File.Delete(part);
+                FileRetry.TryDelete(part);
+                throw;
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
         }
+
+        try
+        {
+            FileRetry.Move(part, path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw NotRenamed(part, path, e);
+        }
     }
+
+    /// <summary>The error for a complete snapshot that stays under a temporary name. Its subject is that name.</summary>
+    public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
+        => new(cause, EtcdError.EtcdSnapshotNotRenamed, kept, target, cause.Message.TrimEnd('.'));
 }

@@ -58,6 +58,35 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_files.Path));
     }
 
+    [Theory]
+    [InlineData("folder")]
+    [InlineData("snapshot")]
+    [InlineData("download")]
+    public async Task A_verified_backup_that_cannot_be_renamed_is_kept(string blocked)
+    {
+        await using TestCluster cluster = await StartAsync();
+        Task SaveAndBlockAsync(Stream file)
+        {
+            if (blocked == "folder")
+            {
+                File.WriteAllText(_files["one.cluster"], "");
+            }
+            else
+            {
+                string download = ((FileStream)file).Name;
+                Directory.CreateDirectory(blocked == "snapshot" ? _files["one.db"] : download[..(download.LastIndexOf(".db.", StringComparison.Ordinal) + 3)]);
+            }
+
+            return file.WriteAsync(Data).AsTask();
+        }
+
+        EtcdHaException error = await Assert.ThrowsAnyAsync<EtcdHaException>(() => TakeAsync(cluster, Health(SaveAndBlockAsync), _files["one.db"]));
+
+        Assert.Equal("EtcdSnapshotNotRenamed", error.ErrorId);
+        Assert.Equal(Data, File.ReadAllBytes((string)error.Subject!));
+        Assert.Empty(BackupFiles.FindLeftovers(_files.Path, DateTimeOffset.UtcNow.AddDays(2)));
+    }
+
     [Fact]
     public async Task Fault65_A_member_that_breaks_off_is_told_and_the_next_one_gives_the_data_or_there_is_nothing()
     {
