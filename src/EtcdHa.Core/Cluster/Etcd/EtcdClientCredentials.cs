@@ -2,18 +2,21 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>What a client shows etcd, and the CA it trusts, for any number of checks. Disposing it releases the private key.</summary>
+/// <summary>A client certificate for etcd and the CAs to trust. One instance serves any number of connections. Dispose it to release the
+/// private key.</summary>
 internal sealed class EtcdClientCredentials : IDisposable
 {
     private readonly X509Certificate2Collection _clientChain = [];
 
-    /// <param name="caPem">The etcd CA, PEM; several while one is being rotated. Each is trusted as it is, as by etcd.</param>
-    /// <param name="certificatePem">The client certificate, PEM; intermediates may follow it.</param>
-    /// <param name="keyPem">Its unencrypted private key, PEM (PKCS#8, PKCS#1 or SEC 1). Not kept: the caller may clear it.</param>
-    /// <exception cref="EtcdCertificateException"><c>EtcdTrustInvalid</c>, <c>EtcdClient…Invalid</c>: the PEM text is unfit.</exception>
+    /// <param name="caPem">The etcd CA in PEM format, or several during a CA rotation. Each is a trust anchor, as in etcd.</param>
+    /// <param name="certificatePem">The client certificate in PEM format, optionally followed by intermediate CAs.</param>
+    /// <param name="keyPem">The unencrypted private key in PEM format (PKCS#8, PKCS#1 or SEC 1). The caller may clear it later.</param>
+    /// <exception cref="EtcdCertificateException"><c>EtcdTrustInvalid</c>, <c>EtcdClientCertificateInvalid</c>,
+    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>EtcdClientKeyNotLoaded</c>: the operating system failed.</exception>
     public EtcdClientCredentials(string caPem, string certificatePem, ReadOnlySpan<char> keyPem)
     {
         Trust = ReadAll(caPem, EtcdError.EtcdTrustInvalid);
@@ -35,7 +38,7 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    /// <summary>The same of a key file's bytes. They are not kept either: the caller may clear them.</summary>
+    /// <summary>Creates credentials from the bytes of a key file. The caller may clear the bytes later.</summary>
     public static EtcdClientCredentials Of(string caPem, string certificatePem, ReadOnlySpan<byte> keyPem)
     {
         char[] key = new char[Encoding.UTF8.GetCharCount(keyPem)];
@@ -50,18 +53,18 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    /// <summary>The only certificates that a server certificate's chain may end at.</summary>
+    /// <summary>The trust anchors for server certificates. The operating system's CAs are not trusted.</summary>
     internal X509Certificate2Collection Trust { get; }
 
     /// <summary>The client certificate with its private key.</summary>
     internal X509Certificate2 Certificate { get; } = null!;
 
-    /// <summary>Always sent: a plain list would be filtered by the CAs the server names.</summary>
+    /// <summary>The certificate for TLS. A context is always sent, whereas a list is filtered by the CAs that the server names.</summary>
     internal SslStreamCertificateContext ClientCertificate { get; } = null!;
 
     internal X509Certificate2Collection Intermediates => [.. _clientChain.Skip(1)];
 
-    /// <summary>Releases the private key and the certificates. A check that still runs may fail.</summary>
+    /// <summary>Releases the private key and the certificates. Connections that are still being opened may fail.</summary>
     public void Dispose()
     {
         Certificate?.Dispose();
@@ -69,6 +72,31 @@ internal sealed class EtcdClientCredentials : IDisposable
         {
             certificate.Dispose();
         }
+    }
+
+    /// <summary>Imports a key into the user's key store, or else into the machine's. The user's store is unavailable when no profile is
+    /// loaded, as in PowerShell remoting, an SSH login with a key, and some scheduled tasks.</summary>
+    internal static X509Certificate2 ImportIntoKeyStore(Func<X509KeyStorageFlags, X509Certificate2> import)
+    {
+        // Without PersistKeySet, Windows deletes the key when the certificate is disposed.
+        try
+        {
+            return import(X509KeyStorageFlags.UserKeySet);
+        }
+        catch (CryptographicException)
+        {
+            return import(X509KeyStorageFlags.MachineKeySet);
+        }
+    }
+
+    /// <summary>Distinguishes a wrong key from a failure of the operating system. .NET throws the same exceptions for both.</summary>
+    internal static EtcdCertificateException KeyError(Exception error, X509Certificate2 certificate, ReadOnlySpan<char> keyPem)
+    {
+        using PrivateKey? key = error is NotSupportedException ? null : PrivateKey.TryRead(keyPem, out _);
+        bool isValid = key is not null && key.PublicKeyInfo.AsSpan().SequenceEqual(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+        return isValid || error is NotSupportedException
+            ? new(error, EtcdError.EtcdClientKeyNotLoaded, $"{error.Message.Trim().TrimEnd('.')} (0x{error.HResult:X8})")
+            : new(error, EtcdError.EtcdClientKeyInvalid);
     }
 
     private static X509Certificate2Collection ReadAll(string pem, EtcdError errorId)
@@ -86,28 +114,27 @@ internal sealed class EtcdClientCredentials : IDisposable
         return all.Count > 0 ? all : throw new EtcdCertificateException(errorId);
     }
 
-    private static X509Certificate2 WithKey(string certificatePem, ReadOnlySpan<char> keyPem)
+    private X509Certificate2 WithKey(string certificatePem, ReadOnlySpan<char> keyPem)
     {
-        X509Certificate2 certificate;
         try
         {
-            certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
+            X509Certificate2 certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
+            return OperatingSystem.IsWindows() ? ForSchannel(certificate) : certificate;
         }
-        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        catch (Exception error) when (error is CryptographicException or ArgumentException or NotSupportedException)
         {
-            throw new EtcdCertificateException(error, EtcdError.EtcdClientKeyInvalid);
+            throw KeyError(error, _clientChain[0], keyPem);
         }
-
-        return OperatingSystem.IsWindows() ? ForSchannel(certificate) : certificate;
     }
 
-    /// <summary>Schannel cannot use a key that lives in memory only; PKCS#12 gives it one, deleted with the certificate.</summary>
+    /// <summary>Schannel cannot use a key that exists only in memory, so the key is copied to a key store through PKCS#12.</summary>
     private static X509Certificate2 ForSchannel(X509Certificate2 certificate)
     {
-        byte[] pkcs12 = certificate.Export(X509ContentType.Pkcs12);
+        byte[]? pkcs12 = null;
         try
         {
-            return new X509Certificate2(pkcs12, (string?)null, X509KeyStorageFlags.UserKeySet);
+            pkcs12 = certificate.Export(X509ContentType.Pkcs12);
+            return ImportIntoKeyStore(store => new X509Certificate2(pkcs12, (string?)null, store));
         }
         finally
         {

@@ -37,6 +37,33 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         Assert.True(fromPkcs8.Certificate.HasPrivateKey);
     }
 
+    [Fact]
+    public void A_failure_of_the_operating_system_is_not_blamed_on_a_valid_key()
+    {
+        (string pem, string key) = _ca.Issue("client");
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        var failure = new CryptographicException("Access denied.");
+
+        Assert.Equal("EtcdClientKeyNotLoaded", EtcdClientCredentials.KeyError(failure, certificate, key).ErrorId);
+        Assert.Equal("EtcdClientKeyInvalid", EtcdClientCredentials.KeyError(failure, certificate, _ca.Issue("other").Key).ErrorId);
+    }
+
+    [Theory]
+    [InlineData(true, new[] { X509KeyStorageFlags.UserKeySet })]
+    [InlineData(false, new[] { X509KeyStorageFlags.UserKeySet, X509KeyStorageFlags.MachineKeySet })]
+    public void The_machines_key_store_is_used_only_without_a_user_profile(bool hasProfile, X509KeyStorageFlags[] expected)
+    {
+        List<X509KeyStorageFlags> tried = [];
+
+        using X509Certificate2 imported = EtcdClientCredentials.ImportIntoKeyStore(store =>
+        {
+            tried.Add(store);
+            return hasProfile || store != X509KeyStorageFlags.UserKeySet ? X509Certificate2.CreateFromPem(_ca.Pem) : throw new CryptographicException();
+        });
+
+        Assert.Equal(expected, tried);
+    }
+
     // Go accepts any certificate of its pool as the end of a chain, and so does etcd.
     [Fact]
     public void B01_A_CA_that_another_one_signed_is_trusted_by_itself()
